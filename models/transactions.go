@@ -28,7 +28,7 @@ type txnFormat struct {
 	updateVerbs  []string      // the names of the update, the usual one first
 	// hasTableSteps says that there are also the steps on rows, such as scan, insert and delete.
 	hasTableSteps bool
-	// deletesCount says that some delete of the history answers false, so that true is no mere acknowledgement.
+	// deletesCount says that the true of a delete is no mere acknowledgement, for example because another answers false.
 	deletesCount bool
 }
 
@@ -57,6 +57,9 @@ const (
 	verbDelete         = "delete"
 	verbDeleteExisting = "delete-existing"
 )
+
+// countedVerbs has, for each verb that does not say whether the row existed, the one for a statement that changed it.
+var countedVerbs = map[string]string{verbInsert: verbCreate, verbUpdate: verbUpdateExisting, verbDelete: verbDeleteExisting}
 
 // textStep is a step as it was recorded.
 type textStep struct {
@@ -164,7 +167,7 @@ func (d *txnFormat) checkInput(in history.Literal) (reads, ok bool) {
 }
 
 // fills reports whether in is valid, and out has the same steps in the same order, with the reads filled in. reads says
-// whether there are any.
+// whether there are any, or a delete that has an answer.
 func (d *txnFormat) fills(in, out history.Literal) (reads, ok bool) {
 	if d.update == spec.CellWrite {
 		reads, ok = fillsPlainSteps(in, out)
@@ -221,7 +224,7 @@ func (d *txnFormat) fillsStepByStep(in, out history.Literal) (reads, ok bool) {
 		if !valid || !ok || !d.answers(asked, done) {
 			return false, false
 		}
-		reads = reads || done.reads()
+		reads = reads || !done.update || done.answer != ""
 	}
 	return reads, !b.More()
 }
@@ -229,6 +232,13 @@ func (d *txnFormat) fillsStepByStep(in, out history.Literal) (reads, ok bool) {
 // answers reports whether done, a step of an output, is the step asked of the input, with a valid result if it is a
 // read.
 func (d *txnFormat) answers(asked, done textStep) bool {
+	// A client learns only from the answer whether its statement found the row.
+	switch {
+	case done.verb != "" && done.verb == countedVerbs[asked.verb]:
+		asked.verb = done.verb
+	case !done.update && done.answer == "false" && (asked.verb == verbUpdate || asked.verb == verbDelete):
+		asked = textStep{key: asked.key}
+	}
 	// If the input already has a result for a read, the two must agree.
 	if !asked.update && d.isPlaceholder(asked.value) {
 		asked.value = done.value
@@ -285,8 +295,8 @@ func (d *txnFormat) verbatim(h *history.Raw, i int) (in, out history.Literal, kn
 	if !ok && d.reorders(in, out) {
 		return out, out, true, true // the steps ran in the order of the output
 	}
-	// An output that only repeats a list of updates says nothing. But a delete's true means less there than in an input.
-	return in, out, reads || in != out || literalContains(out, `"delete"`) && literalContains(out, ",true]"), ok
+	// An output that only repeats a list of updates says nothing.
+	return in, out, reads || in != out, ok
 }
 
 // parse appends the steps of a valid transaction to steps. filled says that txn is an output, whose reads have results.
@@ -310,6 +320,7 @@ func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, 
 		s.Kind = d.read
 		s.Form = spec.PlainForm // Form keeps whether a write was recorded as an insert or a delete
 		s.MayMiss = verb == verbUpdate
+		s.HasCount = verb == verbCreate || verb == verbUpdateExisting
 		s.Value = history.Absent
 		s.List = s.List[:0]
 		s.Rows = s.Rows[:0]
@@ -329,8 +340,8 @@ func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, 
 			answer := c.Literal()
 			if foundNoRow := answer == "false" && filled; !foundNoRow {
 				s.Kind = d.update
-				foundRow := verb == verbDeleteExisting || answer == "true" && (!filled || d.deletesCount)
-				s.MayMiss = !foundRow
+				s.HasCount = verb == verbDeleteExisting || answer == "true" && (!filled || d.deletesCount)
+				s.MayMiss = !s.HasCount
 			}
 		case verb == verbInsert || verb == verbCreate:
 			s.Kind = d.update

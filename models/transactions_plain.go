@@ -96,6 +96,7 @@ func appendPlainSteps(steps []spec.CellStep, txn history.Literal, filled bool) (
 		s.Kind = spec.CellWrite
 		s.Form = spec.PlainForm
 		s.MayMiss = false
+		s.HasCount = false
 		s.Key = history.Int(key)
 		s.Value = history.Int(value)
 		s.List = s.List[:0]

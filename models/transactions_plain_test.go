@@ -52,7 +52,7 @@ func describeSteps(steps []spec.CellStep) (text string) {
 
 // usedBuffer returns one step, and room for more that still holds the steps of an earlier transaction.
 func usedBuffer() []spec.CellStep {
-	old := spec.CellStep{Kind: spec.CellAppend, Form: spec.DeleteForm, MayMiss: true}
+	old := spec.CellStep{Kind: spec.CellAppend, Form: spec.DeleteForm, MayMiss: true, HasCount: true}
 	old.List = make([]history.Value, 1)
 	old.Rows = make([]spec.Row, 1)
 	return slices.Repeat([]spec.CellStep{old}, 3)[:1]

@@ -80,6 +80,8 @@ type rowConflict struct {
 func bindTable(e Entry, h *history.Raw, o Options) (*spec.Subject, error) {
 	s, err := inseparable(e.Bind(h, o))
 	if err == nil {
+		// The Delete of a Go recorder removes its key, present or not.
+		s.AlwaysWrites = strings.HasPrefix(h.Header.Source, "recorder ")
 		addRowRule(s, h, initialsOf(o.initial(h)))
 	}
 	return s, err
@@ -149,24 +151,21 @@ func warnOfRowOrder(s *spec.Subject, h *history.Raw, rows []*rowHistory) {
 }
 
 // findRowSteps is a cheap test before parsing. hasClaims is true if h has a step that says whether it found its
-// row, and hasTrue if some delete answered true. Either may also be true for other histories. hasFalse says that some
-// delete answered false.
+// row, and may also be true for other histories. hasTrue and hasFalse say that some delete gave that answer.
 func findRowSteps(h *history.Raw) (hasClaims, hasTrue, hasFalse bool) {
 	for i := range h.Len() {
-		in := string(h.InLiteral(i))
-		// Plain reads and writes of numbers have no letter t, and most large histories have nothing else.
-		if strings.IndexByte(in, 't') < 0 {
-			continue
-		}
-		hasClaims = hasClaims || strings.Contains(in, `create"`) || strings.Contains(in, `-existing"`)
-		if !strings.Contains(in, `delete"`) {
-			continue
-		}
-		hasTrue = hasTrue || strings.Contains(string(h.OutLiteral(i)), ",true]")
 		steps, answered := recordedSteps(h, i)
-		for steps.Enter(); answered && !hasFalse && steps.More(); {
-			step, _ := tableFormat.nextStep(&steps) // the model has validated it
-			hasFalse = step.update && step.answer == "false"
+		text := steps.Rest()
+		// Plain reads and writes of numbers have no letter t, and most large histories have nothing else.
+		if strings.IndexByte(text, 't') < 0 {
+			continue
+		}
+		hasClaims = hasClaims || strings.Contains(text, `create"`) || strings.Contains(text, `-existing"`)
+		for ok := answered && strings.Contains(text, `delete"`) && steps.Enter(); ok && steps.More(); {
+			var step textStep
+			step, ok = tableFormat.nextStep(&steps)
+			hasTrue = hasTrue || step.update && step.answer == "true"
+			hasFalse = hasFalse || step.update && step.answer == "false"
 		}
 	}
 	return hasClaims, hasTrue, hasFalse
@@ -248,8 +247,7 @@ func rowUpdateOf(step textStep, op int, committed bool) rowUpdate {
 	default:
 		u = rowUpdate{op: op, left: rowPresent, mayInsert: true}
 	}
-	// To the model, null stands for no row. But an SQL row may also exist and hold null.
-	if step.value == history.NullLiteral && step.verb != verbCreate {
+	if step.mayRemoveByNull() {
 		u.left = rowUnknown
 		u.mayDelete = true
 	}
@@ -258,6 +256,12 @@ func rowUpdateOf(step textStep, op int, committed bool) rowUpdate {
 		u.left = rowUnknown
 	}
 	return u
+}
+
+// mayRemoveByNull reports whether s writes a null that may stand for no row. A statement that counted its row leaves
+// one that holds NULL.
+func (s textStep) mayRemoveByNull() bool {
+	return s.value == history.NullLiteral && s.verb != verbCreate && s.verb != verbUpdateExisting
 }
 
 // newRowHistory returns the history of a key, which begins with a write if the initial state has its row. initial has

@@ -27,7 +27,8 @@ type rowID struct {
 	key    history.Literal
 }
 
-// rowStep is a step of the transaction at position x. A read of null has readsNull set, and no other meaning.
+// rowStep is a step of the transaction at position x. A read of null has readsNull set, and found if it
+// counted no row.
 type rowStep struct {
 	x         int32
 	readsNull bool
@@ -52,6 +53,8 @@ type claimedRow struct {
 	lastUpdaterFound bool
 	// wasMissing says that some step certainly found no row, and mayBeDeleted that some step may have removed it.
 	wasMissing, mayBeDeleted bool
+	// holdsNull says that some step certainly left a row that holds NULL.
+	holdsNull bool
 }
 
 // earliest has the earliest start and the earliest end of some transactions.
@@ -120,8 +123,12 @@ func (c rowClaimer) rows(v *history.View, reading spec.RowReading) (rows []*clai
 				rows = append(rows, row)
 			}
 			if readsNull {
-				row.wasMissing = row.wasMissing || step.answer == "false"
-				row.steps = append(row.steps, rowStep{x: x, readsNull: true})
+				read := rowStep{x: x, readsNull: true}
+				if step.answer == "false" {
+					read.found = rowAbsent
+					row.wasMissing = true
+				}
+				row.steps = append(row.steps, read)
 				continue
 			}
 			if trustsDeletes && answered && step.answer == "true" {
@@ -130,6 +137,7 @@ func (c rowClaimer) rows(v *history.View, reading spec.RowReading) (rows []*clai
 			update := rowUpdateOf(step, op, !v.Info[x])
 			row.wasMissing = row.wasMissing || update.found == rowAbsent
 			row.mayBeDeleted = row.mayBeDeleted || update.mayDelete
+			row.holdsNull = row.holdsNull || step.value == history.NullLiteral && !step.mayRemoveByNull()
 			row.addUpdate(rowStepOf(step, x, !v.Info[x], reading), ran)
 		}
 	}
@@ -149,7 +157,7 @@ func rowStepOf(step textStep, x int32, committed bool, reading spec.RowReading) 
 	case deletes:
 		s.leftAtMost = rowAbsent
 		s.leftAtLeast = rowAbsent
-	case step.value == history.NullLiteral: // to the model that is no row, but an SQL row may hold NULL
+	case step.mayRemoveByNull():
 		s.leftAtLeast = rowAbsent
 	case step.verb == verbUpdate: // in most stores it does nothing to a missing row, but in some it inserts one
 		s.leftAtLeast = rowUnknown
@@ -209,8 +217,8 @@ func (row *claimedRow) registers(initial initials, guesses, bindsRealTime bool) 
 		switch {
 		case s.found == rowPresent:
 			add(ifFound, s.x, spec.CellRead, rowPresent)
-		// The model checks a read of null. But it takes an unlisted row to be missing at first.
-		case s.found == rowAbsent, s.readsNull && isAssumed:
+		// The model checks a read of null. But it takes an unlisted row to be missing at first, and NULL for no row.
+		case s.found == rowAbsent && (!s.readsNull || row.holdsNull), s.readsNull && isAssumed && !row.holdsNull:
 			add(ifMissed, s.x, spec.CellRead, rowAbsent)
 		}
 		if s.leftAtMost != s.found {

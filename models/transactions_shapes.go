@@ -85,7 +85,11 @@ func (d *txnFormat) operationTable(
 		OpDoc:      OpDoc{F: "txn", Aliases: append([]string{"transaction", "tx", "read", "write"}, aliases...)},
 		Completion: decode.CompletionIsSteps,
 		Takes:      decode.Steps(asked...).Noting("also the verbs " + decode.OtherVerbs(asked) + ", or keywords"),
-		Input:      decode.From(history.Value.Literal),
+		Input: func(steps history.Value) (in history.Literal, want string) {
+			// The shape takes read-missing for a spelling of a read, which may have any value.
+			_, ok := d.checkInput(steps.Literal())
+			return steps.Literal(), decode.Unless(ok, `steps in which "read-missing" has the value null`)
+		},
 		Returns: decode.OneOf(acknowledgement, decode.Steps(d.stepKinds(true)...)).Called(filledIn).
 			Noting(strings.TrimPrefix(result, ", ")),
 		Output: func(r decode.Recorded) (out history.Literal, known bool, want string) {

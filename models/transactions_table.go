@@ -42,7 +42,9 @@ func tableModel(
 ) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 	t := &table{txns: txns{initials: initialsOf(initial)}}
 	format := *tableFormat
-	_, _, format.deletesCount = findRowSteps(h)
+	_, _, hasFalse := findRowSteps(h)
+	// In a run or a probe, an adapter answers whether a delete found its row.
+	format.deletesCount = hasFalse || strings.HasPrefix(h.Header.Source, "pinyon ")
 	// asRecorded adapts the typed model to JSON text, and toMicro converts one step to that model's type.
 	m = asRecorded(&format, MultiRegister(initial), toMicro)
 	names := sync.OnceValue(func() tableNames { return namesOf(h) })

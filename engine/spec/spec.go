@@ -256,6 +256,8 @@ type Subject struct {
 	// RowClaims returns what the transactions of v, the View or a Slice of it, say about whether their rows existed.
 	// The Machine does not check that. RowClaims may be nil.
 	RowClaims func(v *history.View, reading RowReading) []RowClaims
+	// AlwaysWrites says that a completed step is a write even if it may have missed its row (CellStep.MayMiss).
+	AlwaysWrites bool
 	// OnDemand says that the model asks for keys as its steps need them. The View then has the whole service as one
 	// object, and ServiceOf gives the keys.
 	OnDemand bool

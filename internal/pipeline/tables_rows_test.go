@@ -62,7 +62,7 @@ func trySerial(t *testing.T, model, level string, transactions ...string) (*piny
 }
 
 func TestPlainDeleteOfAMissingRowGetsAWarning(t *testing.T) {
-	const deleted = `[["delete","x",true],["r","y",null]]`
+	const deleted = `[["delete","x",true],["r","x",null]]`
 	r := checkSerial(t, "rw-register", "read-committed", deleted, deleted)
 	if r.Kind != pinyon.Consistent || !strings.Contains(r.String(), "delete-existing") {
 		t.Errorf("two deletes: %v", r)
@@ -121,11 +121,18 @@ func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
 		{"an insert after the select", "read-committed", []string{`[["create","x",5]]`, missingThenUpdated}, passes},
 		{"an insert after the snapshot", "snapshot-isolation", []string{`[["create","x",5]]`, missingThenUpdated}, fails},
 		{"an update after an old snapshot", "read-atomic", []string{`[["create","x",5]]`, missingThenUpdated}, passes},
-		{"a row from before the log", "strict-serializable", []string{updated, read}, passes},
+		{"a row from before the log", "strict-serializable", []string{updated, `[["r","x",2]]`}, passes},
 		{"such a row, replaced", "strict-serializable",
 			[]string{`[["delete-existing","x",null],["create","x",1]]`, updated, read}, passes},
 		{"a row that holds null", "strict-serializable",
 			[]string{`[["w","x",null]]`, missingThenUpdated}, passes},
+		{"a row that holds null is not missing", "strict-serializable",
+			[]string{written, `[["update-existing","x",null]]`, `[["read-missing","x",null]]`}, fails},
+		{"nor does a delete miss it", "strict-serializable", []string{`[["create","y",null]]`, notDeleted}, fails},
+		{"but it reads as null", "strict-serializable",
+			[]string{updated, `[["update-existing","x",null]]`, `[["r","x",null]]`}, passes},
+		{"a write of null may delete", "strict-serializable",
+			[]string{`[["create","x",5]]`, `[["w","x",null]]`, `[["read-missing","x",null]]`}, passes},
 		{"a delete of no row", "strict-serializable",
 			[]string{`[["r","x",null]]`, `[["delete-existing","x",null]]`}, asks},
 		{"an update that may have found no row", "strict-serializable",
@@ -171,10 +178,12 @@ func TestInitSaysThatARowIsMissing(t *testing.T) {
 
 func TestStatementsThatMayHaveMissedTheirRows(t *testing.T) {
 	const (
-		written = `[["w","x",1]]`
-		filled  = `[["r","x",null],["update","x",1]]`
-		asks    = "[row-counts-missing]"
-		fails   = "violat"
+		written   = `[["w","x",1]]`
+		filled    = `[["r","x",null],["update","x",1]]`
+		refilled  = `[["r","x",null],["update","x",2]]`
+		seenTwice = `[["r","x",1],["delete","x",null],["r","x",1]]`
+		asks      = "[row-counts-missing]"
+		fails     = "violat"
 	)
 	for _, c := range []struct {
 		name, level  string
@@ -192,10 +201,23 @@ func TestStatementsThatMayHaveMissedTheirRows(t *testing.T) {
 			"read x = 7"},
 		{"a lost delete", "strong-snapshot-isolation", []string{written, `[["delete","x",null]]`, `[["r","x",1]]`}, fails},
 		{"an update of no row", "strong-snapshot-isolation", []string{`[["update","x",1]]`, `[["r","x",null]]`}, asks},
-		{"two updates of null", "snapshot-isolation", []string{filled, `[["r","x",null],["update","x",2]]`}, fails},
+		{"two updates of null", "snapshot-isolation", []string{filled, refilled}, asks},
+		{"two updates of no row", "serializable",
+			[]string{`[["read-missing","x",null],["update","x",1]]`, `[["read-missing","x",null],["update","x",2]]`}, asks},
+		{"one of them is read", "snapshot-isolation", []string{filled, refilled, `[["r","x",2],["r","z",null]]`}, fails},
+		{"one is read, and the other has a count", "snapshot-isolation",
+			[]string{filled, `[["r","x",null],["update-existing","x",2]]`, `[["r","x",2]]`}, fails},
+		{"one before an insert", "snapshot-isolation", []string{filled, `[["r","x",null],["w","x",2]]`, `[["r","x",2]]`}, asks},
+		{"an update that is not seen", "read-committed",
+			[]string{`[["update","x",1]]`, `[["update","x",2],["r","x",1]]`}, fails},
+		{"an update of a row that it saw", "read-committed", []string{written, `[["r","x",1],["update","x",2],["r","x",1]]`}, fails},
+		{"a delete of a row that it saw", "read-committed", []string{written, seenTwice}, fails},
+		{"one of a row that it scanned", "read-committed",
+			[]string{written, `[["scan",{},[["x",1]]],["delete","x",null],["r","x",1]]`}, fails},
+		{"one of a row that another deletes", "read-committed", []string{written, `[["delete","x",null]]`, written, seenTwice}, asks},
 		{"null before and after an update", "serializable", []string{`[["r","x",null],["update","x",1],["r","x",null]]`}, asks},
 		{"updates of null beside an insert", "snapshot-isolation",
-			[]string{filled, `[["r","x",null],["update","x",2]]`, `[["create","y",1]]`}, asks},
+			[]string{filled, refilled, `[["create","y",1]]`}, asks},
 		{"a lost update of a row", "strong-snapshot-isolation", []string{written, `[["update","x",2]]`, `[["r","x",1]]`}, fails},
 		{"an update of a deleted row", "strong-snapshot-isolation",
 			[]string{written, `[["delete-existing","x",null],["update","x",2]]`, `[["r","x",null]]`}, asks},
@@ -214,9 +236,62 @@ func TestStatementsThatMayHaveMissedTheirRows(t *testing.T) {
 func TestNoLevelIsBlamedForADeleteThatMayHaveMissedItsRow(t *testing.T) {
 	r := checkSerial(t, "rw-register", "all", `[["w","x",1]]`, `[["delete","x",null],["r","x",1]]`)
 	for _, rung := range r.Report.Ladder.Rungs {
-		isOpen := rung.Kind == pinyon.Unknown && strings.Contains(rung.Reason, "only if each delete and update found its row")
+		isOpen := rung.Kind == pinyon.Unknown && strings.Contains(rung.Reason, "fails if each delete and update found its row")
 		if rung.Level == "read-committed" && !isOpen || rung.Level == "serializable" && rung.Kind != pinyon.Violation {
 			t.Errorf("got %+v", rung)
+		}
+	}
+}
+
+func TestDeletesOfARunCountTheirRows(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"rw-register","source":"pinyon run: kvtxn"}
+{"process":0,"f":"txn","in":[["w","x",1]],"invoke":10,"return":15,"outcome":"ok"}
+{"process":1,"f":"txn","in":[["delete","x",null],["r","x",null]],"out":[["delete","x",true],["r","x",1]],"invoke":5,"return":20,"outcome":"ok"}`
+	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Level: "read-committed", Stdin: strings.NewReader(text)})
+	if err != nil || r.Kind != pinyon.Violation {
+		t.Errorf("got %v, %v", r, err)
+	}
+}
+
+func TestRowsThatNothingReadsTestNothing(t *testing.T) {
+	const created, read = `[["create","x",1]]`, `[["r","y",null]]`
+	for second, isTested := range map[string]bool{
+		read:                          false,
+		`[["update-existing","z",2]]`: false,
+		`[["w","x",2]]`:               false,
+		`[["update-existing","x",2]]`: true,
+	} {
+		r := checkSerial(t, "rw-register", "serializable", created, second, read)
+		if isPass := r.Kind == pinyon.Consistent; isPass != isTested {
+			t.Errorf("%s: %v", second, r)
+		}
+	}
+}
+
+func TestOutputSaysWhetherTheRowWasFound(t *testing.T) {
+	for _, c := range []struct{ in, out, want string }{
+		{`["update","x",2]`, `["update-existing","x",2]`, "consistent: "},
+		{`["delete","x",null]`, `["delete-existing","x",null]`, "consistent: "},
+		{`["update","y",2]`, `["read-missing","y",null]`, "consistent: "},
+		{`["delete","y",null]`, `["read-missing","y",null]`, "consistent: "},
+		{`["update","x",2]`, `["read-missing","x",null]`, "missed its write"},
+		{`["insert","x",2]`, `["create","x",2]`, "duplicate insert"},
+		{`["update","x",2]`, `["update-existing","x",3]`, "every write of the call"},
+		{`["update","x",2]`, `["read-missing","y",null]`, "every write of the call"},
+		{`["w","x",2]`, `["read-missing","x",null]`, "every write of the call"},
+		{`["read-missing","x",7]`, `["read-missing","x",7]`, `"read-missing" has the value null`},
+	} {
+		const line = `{"process":0,"f":"txn","in":[%s],"out":[%s],"invoke":%d0,"return":%[3]d5,"outcome":"ok"}` + "\n"
+		text := `{"pinyon":"history","version":1,"model":"rw-register"}` + "\n" +
+			fmt.Sprintf(line, `["w","x",1]`, `["w","x",1]`, 1) + fmt.Sprintf(line, `["r","x",null]`, `["r","x",1]`, 2) +
+			fmt.Sprintf(line, c.in, c.out, 3)
+		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Level: "strict-serializable", Stdin: strings.NewReader(text)})
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = r.String()
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s with %s: want %s, got %s", c.in, c.out, c.want, got)
 		}
 	}
 }

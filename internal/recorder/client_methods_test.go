@@ -122,6 +122,18 @@ func TestTxnClientGetSeesTheTransactionsOwnWrites(t *testing.T) {
 	}
 }
 
+// An SQL delete could have missed the row, by running before the Put.
+func TestTxnClientDeleteAlwaysWrites(t *testing.T) {
+	h := pinyon.RecordStore[string, int](t, pinyon.Options{Level: "read-committed"})
+	client := h.Client()
+	client.Put("a", 1, succeeds)
+	tx, _ := client.Begin(succeeds)
+	tx.Delete("a", succeeds)
+	tx.Get("a", finds(1))
+	tx.Commit(succeeds)
+	wantVerdict(t, h, pinyon.Violation)
+}
+
 // orderedBySeq returns options with an oracle that sorts the operations by their hint "seq".
 func orderedBySeq[In, Out any]() pinyon.Options {
 	oracle := pinyon.NewOracle("by-seq", func(a, b pinyon.Operation[In, Out, struct{ Seq int }]) pinyon.Ordering {

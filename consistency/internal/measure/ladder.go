@@ -169,7 +169,7 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 		return r, nil
 	}
 	if remark.RowCountsMissing.In(v.Remarks) { // nor does such a violation show that it fails
-		r.Reason = "it fails only if each delete and update found its row"
+		r.Reason = "it fails if each delete and update found its row, which some do not say"
 		return r, nil
 	}
 	if v.Kind == spec.Consistent {

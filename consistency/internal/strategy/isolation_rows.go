@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"pinyon/consistency/internal/question"
-	"pinyon/engine/history"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
@@ -68,20 +67,20 @@ func (c *checker) meetRowClaims(o *plan.Outcome) (broken []spec.RowClaims) {
 // doubtsOfViolation returns a question for the user, unless the violation o stands whether or not the deletes and updates
 // without a count found their rows. rows are the claims that it needs. If the budget ends first, o becomes unknown.
 func (c *checker) doubtsOfViolation(o *plan.Outcome, rows []spec.RowClaims) (doubts []spec.Remark) {
-	if c.level.Isolation == nil || c.level.Validity.Over != nil || c.rules.Findings != nil ||
+	if c.level.Isolation == nil || c.level.Validity.Over != nil || c.rules.Findings != nil || c.subject.AlwaysWrites ||
 		!c.subject.Transactional && c.subject.Groups == nil {
 		return nil
 	}
 	var strict spec.Part
 	ranOut := c.budget.Run(func() {
 		p, err := c.question.IsolationProblem(c.budget, nil)
-		if err != nil || updatesFillNulls(p.Uses) {
+		if err != nil {
 			return
 		}
 		p = p.WithRowClaims(rows)
-		lenient := p
-		lenient.TriesMisses = true
+		lenient := p.WithMisses()
 		lenient.Budget = c.budget.Share(c.statesForRows(o))
+		// If this search gives up, the violation is not shown to stand either.
 		if lenient.HasOpenSteps() && lenient.Decide(false).Kind != spec.Violation {
 			strict = p.Decide(true) // it passes if the violation needs more, such as the gaps of a log
 		}
@@ -94,29 +93,13 @@ func (c *checker) doubtsOfViolation(o *plan.Outcome, rows []spec.RowClaims) (dou
 		*o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Engine: "transactions", Budget: ranOut}}
 	case strict.Kind == spec.Violation:
 		doubts = append(doubts, remark.RowCountsMissing.Warning(
-			"only if each delete and update found its row",
+			"that assumes that each delete and update found its row",
 			fmt.Sprintf("the history breaks level %s if each delete and update wrote its row; see %s. But some do not say "+
 				"whether they found one, and an SQL statement that finds none writes nothing. Log the count of rows, or "+
 				`record each as "delete-existing" or "update-existing" if it found its row, as "read-missing" if it did `+
 				`not, or as "w" if this store always writes`, c.level.Name, c.whereIs(strict.Proof))))
 	}
 	return doubts
-}
-
-// updatesFillNulls reports whether a history only reads and updates, has reads of null, and follows each of them with an
-// update of that key. No client would do so if its updates could not give such a key a value.
-func updatesFillNulls(uses *spec.CellUses) (fills bool) {
-	for _, steps := range uses.Steps {
-		for i, s := range steps {
-			isNull := s.Kind == spec.CellRead && s.Value == history.Null
-			isUpdate := func(later spec.CellUse) bool { return later.Cell == s.Cell && later.MayMiss }
-			if s.Form != spec.PlainForm || s.Kind == spec.CellScan || isNull && !slices.ContainsFunc(steps[i:], isUpdate) {
-				return false
-			}
-			fills = fills || isNull
-		}
-	}
-	return fills
 }
 
 // whereIs says where the first few transactions of a proof are recorded.

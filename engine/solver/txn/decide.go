@@ -33,11 +33,11 @@ type Problem struct {
 	// Forbids returns the weakest strength that forbids a cycle of some shape (see
 	// taxonomy.Forbids). It may be nil if anomalies get no name.
 	Forbids func(Shape) Strength
-	// TriesMisses lets every statement that does not say whether it found its row have missed it, and not only a
-	// pending delete (deletes.go).
-	TriesMisses bool
 	// OnFracture is called if a history passes although it has a Fracture. It may be nil.
 	OnFracture func(Fracture)
+
+	// triesMisses is set by WithMisses.
+	triesMisses bool
 }
 
 // outcome is the result of one attempt, which is one call of History.decide.

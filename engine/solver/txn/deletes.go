@@ -13,7 +13,7 @@ package txn
 // rest on, but costs nothing otherwise.
 //
 // A completed delete or an update may lack its count of rows too. In some stores it is a write all the
-// same, so it gets this benefit of the doubt only with Problem.TriesMisses.
+// same, so it gets this benefit of the doubt only with Problem.WithMisses.
 
 import (
 	"slices"
@@ -22,8 +22,65 @@ import (
 	"pinyon/engine/spec"
 )
 
-// deletion is a step that may have found no row: a delete or, with TriesMisses, an update.
+// deletion is a step that may have found no row: a delete or, with triesMisses, an update.
 type deletion struct{ txn, step int32 }
+
+// WithMisses returns a copy of p in which each step without a count may have missed its row, unless the other steps
+// show that the row was there.
+func (p Problem) WithMisses() Problem {
+	rows := rowFactsOf(p.Uses)
+	p = p.withCopiedSteps()
+	p.triesMisses = true
+	for x, steps := range p.Uses.Steps {
+		if !slices.ContainsFunc(steps, func(s spec.CellUse) bool { return s.MayMiss }) {
+			continue
+		}
+		steps = slices.Clone(steps)
+		p.Uses.Steps[x] = steps
+		hasSeen := map[int32]bool{} // by cell: the last step of x on it found or left a row
+		for i, s := range steps {
+			if s.MayMiss {
+				row := rows[s.Cell]
+				// Then the row was there all along, or else an update creates a missing row in this store.
+				isPermanent := row.wasFound && !row.mayBeInserted && row.deleter == Initial
+				isKept := hasSeen[s.Cell] && (row.deleter == Initial || row.deleter == int32(x))
+				steps[i].MayMiss = !isPermanent && !isKept
+			}
+			hasSeen[s.Cell] = s.Value != history.Null && !steps[i].MayMiss
+		}
+	}
+	return p
+}
+
+// rowFacts is what all transactions together say about the existence of one row.
+type rowFacts struct {
+	wasFound, mayBeInserted bool
+	// deleter is the transaction that may have removed the row, or severalSources. It is Initial if there is none.
+	deleter int32
+}
+
+// rowFactsOf returns the facts about each cell.
+func rowFactsOf(uses *spec.CellUses) []rowFacts {
+	rows := slices.Repeat([]rowFacts{{deleter: Initial}}, len(uses.Key))
+	for x, steps := range uses.Steps {
+		for _, s := range steps {
+			if s.Kind != spec.CellRead && s.Kind != spec.CellWrite {
+				continue
+			}
+			switch row := &rows[s.Cell]; {
+			case s.Kind == spec.CellRead:
+				row.wasFound = row.wasFound || s.Value != history.Null
+			case s.Form == spec.InsertForm, s.Value != history.Null:
+				row.mayBeInserted = row.mayBeInserted || s.Form == spec.InsertForm || !s.MayMiss && !s.HasCount
+			case row.deleter == Initial:
+				row.deleter = int32(x)
+			case row.deleter != int32(x):
+				row.deleter = severalSources
+			}
+		}
+	}
+	return rows
+}
 
 // isOpen reports whether it may matter if the step d found its row.
 func (p Problem) isOpen(d deletion) bool {
@@ -35,7 +92,7 @@ func (p Problem) isOpen(d deletion) bool {
 	// If reads see the latest version, a delete that found no row may as well write null.
 	case !s.MayMiss, isDelete && p.Strength > Snapshot:
 		return false
-	case p.TriesMisses && (!isDelete || !p.Uses.Pending[d.txn]):
+	case p.triesMisses && (!isDelete || !p.Uses.Pending[d.txn]):
 		return true
 	case !isDelete || !p.Uses.Pending[d.txn] || p.Strength < MonotonicView: // there a read may miss any write
 		return false

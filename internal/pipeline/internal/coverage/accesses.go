@@ -139,6 +139,10 @@ func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
 			case spec.CellScan, spec.CellRestZero:
 				isScan = true
 			default:
+				// A count of rows shows the effect of an earlier write.
+				if step.HasCount && (len(a.of(step.Cell).writers) > 0 || slices.Contains(changed, step.Cell)) {
+					read = append(read, step.Cell)
+				}
 				changed = append(changed, step.Cell)
 			}
 		}

@@ -82,8 +82,8 @@ func (p pass) newEffects(s *spec.Subject) *effects {
 func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
 	isRead := make([]bool, count)
 	var a *accesses
-	// Hints and row counts test the writes themselves.
-	if len(p.CheckedOracles) == 0 && e.RowClaims == nil && !e.OnDemand {
+	// Hints test the writes themselves.
+	if len(p.CheckedOracles) == 0 && !e.OnDemand {
 		a = p.declaredAccesses(count)
 		for _, key := range a.byKey {
 			for _, x := range key.writers {

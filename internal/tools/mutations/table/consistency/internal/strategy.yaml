@@ -45,8 +45,8 @@
 
 - rule: "Tables: a statement without a count may have missed its row."
   file: isolation_rows.go
-  old: 'lenient.TriesMisses = true'
-  new: 'lenient.TriesMisses = false'
+  old: 'lenient := p.WithMisses()'
+  new: 'lenient := p'
   test: TestStatementsThatMayHaveMissedTheirRows
   package: internal/pipeline
 
