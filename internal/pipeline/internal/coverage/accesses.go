@@ -134,7 +134,7 @@ func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
 		isScan := false
 		for _, step := range steps {
 			switch step.Kind {
-			case spec.CellRead, spec.CellReadList:
+			case spec.CellRead, spec.CellReadList, spec.CellReadSet:
 				read = append(read, step.Cell)
 			case spec.CellScan, spec.CellRestZero:
 				isScan = true
