@@ -35,12 +35,12 @@ func serialRoundsNeeded(odd, concurrent int, limit float64) int {
 //
 // The first pairs would pay for the rounds that the later ones play anyway. So until all pairs have had their other
 // rounds, the result is as high as any of them could need.
-func (t *tester) serialEvidence(p *pair, ownRounds int) int {
-	if !t.weighsChance {
+func (e *evidence) serialEvidence(p *pair, ownRounds int) int {
+	if !e.weighsChance {
 		return math.MaxInt32
 	}
 	successes := map[string]int{}
-	for _, rounds := range t.serial {
+	for _, rounds := range e.serial {
 		for _, r := range rounds {
 			for i, call := range r.Calls {
 				isOfPair := slices.ContainsFunc(p.calls, func(c Call) bool { return c.Write == call.Write })

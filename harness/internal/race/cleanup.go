@@ -75,67 +75,67 @@ func (r *round) afterWrites() string {
 
 // removeAll removes the data of all rounds, even after an interrupt. The latest goes first, since it may have got an id
 // that the cleanup of an earlier round still names.
-func (t *tester) removeAll(ctx context.Context) {
-	rounds := t.unremoved
-	t.unremoved = nil
+func (pl *player) removeAll(ctx context.Context) {
+	rounds := pl.unremoved
+	pl.unremoved = nil
 	slices.Reverse(rounds)
 	uninterrupted := context.WithoutCancel(ctx)
 	removals := make([]Removal, len(rounds))
 	for i, r := range rounds {
 		var err error
-		if removals[i], err = t.service.Remove(uninterrupted, r.Round); err != nil {
+		if removals[i], err = pl.service.Remove(uninterrupted, r.Round); err != nil {
 			removals[i].Failure = err.Error()
 		}
-		t.isHeldBack = t.isHeldBack || removals[i].IsHeldBack
-		t.reusesIDs = t.reusesIDs || removals[i].ReusesIDs
+		pl.isHeldBack = pl.isHeldBack || removals[i].IsHeldBack
+		pl.reusesIDs = pl.reusesIDs || removals[i].ReusesIDs
 	}
-	settled := time.Now().Add(t.Settle)
+	settled := time.Now().Add(pl.Settle)
 	for i, r := range slices.Backward(rounds) {
-		if t.api.RemovesData {
-			t.judgeCleanup(ctx, r, removals[i], settled)
+		if pl.api.RemovesData {
+			pl.judgeCleanup(ctx, r, removals[i], settled)
 		}
-		if err := t.service.Release(uninterrupted, r.Round); err != nil {
-			t.failures = append(t.failures, failedCleanup{r, err.Error()})
+		if err := pl.service.Release(uninterrupted, r.Round); err != nil {
+			pl.failures = append(pl.failures, failedCleanup{r, err.Error()})
 		}
 	}
 }
 
 // judgeCleanup records what the cleanup of r has left. A service may take until settled to remove the data.
-func (t *tester) judgeCleanup(ctx context.Context, r *round, removal Removal, settled time.Time) {
-	if removal.Refusal != "" && !t.hasLostData(r) {
+func (pl *player) judgeCleanup(ctx context.Context, r *round, removal Removal, settled time.Time) {
+	if removal.Refusal != "" && !pl.hasLostData(r) {
 		removal.Failure = cmp.Or(removal.Failure, removal.Refusal)
 	}
 	if removal.Failure != "" {
-		t.failures = append(t.failures, failedCleanup{r, removal.Failure})
+		pl.failures = append(pl.failures, failedCleanup{r, removal.Failure})
 	}
-	if r.state == nil || t.unmade == nil { // the reads have nothing to be compared with
+	if r.state == nil || pl.unmade == nil { // the reads have nothing to be compared with
 		return
 	}
-	kind := cleanupKind{r.writes(), r.IsConcurrent, r.IsConcurrent && isRace(t.judge(r)), r.Round == 0, removal.Outcome}
-	if _, isJudged := t.leftovers[kind]; !isJudged {
+	kind := cleanupKind{r.writes(), r.IsConcurrent, r.IsConcurrent && isRace(pl.judge(r)), r.Round == 0, removal.Outcome}
+	if _, isJudged := pl.leftovers[kind]; !isJudged {
 		for _, until := range []time.Time{{}, settled} {
 			async.Sleep(ctx, time.Until(until))
 			var err error
-			if r.afterCleanup, err = t.readState(ctx, r); err != nil || r.afterCleanup == nil {
+			if r.afterCleanup, err = pl.readState(ctx, r); err != nil || r.afterCleanup == nil {
 				return // a later round of this kind will be read
 			}
-			if t.leftovers[kind] = t.leftoverOf(r, removal); t.leftovers[kind] == nil {
+			if pl.leftovers[kind] = pl.leftoverOf(r, removal); pl.leftovers[kind] == nil {
 				break
 			}
 		}
 	}
-	if left := t.leftovers[kind]; left != nil {
+	if left := pl.leftovers[kind]; left != nil {
 		left.rounds++
 	}
 }
 
 // hasLostData reports whether the calls of r may have removed something that its setup made.
-func (t *tester) hasLostData(r *round) bool {
-	if r.state == nil || t.unmade == nil {
+func (pl *player) hasLostData(r *round) bool {
+	if r.state == nil || pl.unmade == nil {
 		return len(r.Calls) > 0
 	}
 	for i, read := range r.state {
-		full := t.serialRounds()[0].state[i]
+		full := pl.serialRounds()[0].state[i]
 		isShorter := !read.IsText && countLeaves(read.value()) < countLeaves(full.value()) // a text may be a login page
 		if len(r.Calls) > 0 && full.succeeded() && !RefusesCredentials(read.Status) && (!read.succeeded() || isShorter) {
 			return true
@@ -163,11 +163,11 @@ func countLeaves(value any) (count int) {
 }
 
 // leftoverOf returns what the reads show of r after its cleanup, or nil.
-func (t *tester) leftoverOf(r *round, removal Removal) *leftover {
+func (pl *player) leftoverOf(r *round, removal Removal) *leftover {
 	for i, after := range r.afterCleanup {
-		if after.succeeded() && t.showsLeftover(r, i) {
+		if after.succeeded() && pl.showsLeftover(r, i) {
 			return &leftover{
-				after: r, read: t.api.Reads[i], transcript: removal.Transcript + after.Transcript, hasFailure: removal.Failure != "",
+				after: r, read: pl.api.Reads[i], transcript: removal.Transcript + after.Transcript, hasFailure: removal.Failure != "",
 			}
 		}
 	}
@@ -175,11 +175,11 @@ func (t *tester) leftoverOf(r *round, removal Removal) *leftover {
 }
 
 // showsLeftover reports whether a read that has succeeded after the cleanup of r shows some data of that round.
-func (t *tester) showsLeftover(r *round, read int) bool {
+func (pl *player) showsLeftover(r *round, read int) bool {
 	after := r.afterCleanup[read]
-	unmade := t.unmade[read]
+	unmade := pl.unmade[read]
 	text := encode(after.value())
-	isUnchanged := t.areSame(after, r.state[read])
+	isUnchanged := pl.areSame(after, r.state[read])
 	switch {
 	case strings.Count(text, "{prefix}") > strings.Count(encode(unmade.Value), "{prefix}"): // a search may quote the prefix
 		return true
@@ -189,9 +189,9 @@ func (t *tester) showsLeftover(r *round, read int) bool {
 	case unmade.succeeded():
 		// A read by the prefix may only count. Without a write, it must then show what it does for an unused prefix. After
 		// a write, it may also show what it did after the cleanup of round 0.
-		isEmpty := t.areSame(after, t.observe(t.api.Reads[read], unmade, r.ended))
-		if first := t.serialRounds()[0].afterCleanup; first != nil && (len(r.Calls) > 0 || r.Round == 0) {
-			isEmpty = isEmpty || t.areSame(after, first[read])
+		isEmpty := pl.areSame(after, pl.observe(pl.api.Reads[read], unmade, r.ended))
+		if first := pl.serialRounds()[0].afterCleanup; first != nil && (len(r.Calls) > 0 || r.Round == 0) {
+			isEmpty = isEmpty || pl.areSame(after, first[read])
 		}
 		return strings.Contains(strings.Join(unmade.Requests, " "), "{prefix}") && !isEmpty &&
 			(isUnchanged || countLeaves(after.value()) == 1)
@@ -202,26 +202,26 @@ func (t *tester) showsLeftover(r *round, read int) bool {
 var errBrokenCleanup = errors.New("the cleanup does not work")
 
 // tryCleanup plays one round without calls, so that little data is made until the cleanup is known to work.
-func (t *tester) tryCleanup(ctx context.Context) error {
-	if err := t.playOrders(ctx, [][]Call{nil}); err != nil {
+func (pl *player) tryCleanup(ctx context.Context) error {
+	if err := pl.playOrders(ctx, [][]Call{nil}); err != nil {
 		return err
 	}
-	first := t.serialRounds()[0]
+	first := pl.serialRounds()[0]
 	hasChanged := false
 	for i, after := range first.afterCleanup {
 		// If the cleanup has deleted the user, the reads show nothing.
-		hasChanged = hasChanged || after.Status != http.StatusUnauthorized && !t.areSame(after, first.state[i])
+		hasChanged = hasChanged || after.Status != http.StatusUnauthorized && !pl.areSame(after, first.state[i])
 	}
 	// If the data is gone, a request that has failed all the same may be for something that only a write makes.
-	if t.failures != nil && (!hasChanged || t.sortedLeftovers() != nil) {
+	if pl.failures != nil && (!hasChanged || pl.sortedLeftovers() != nil) {
 		return errBrokenCleanup
 	}
 	return nil
 }
 
 // sortedLeftovers returns what was left, beginning with the rounds that have the fewest calls.
-func (t *tester) sortedLeftovers() (all []*leftover) {
-	for _, left := range t.leftovers {
+func (pl *player) sortedLeftovers() (all []*leftover) {
+	for _, left := range pl.leftovers {
 		if left != nil {
 			all = append(all, left)
 		}
@@ -233,12 +233,12 @@ func (t *tester) sortedLeftovers() (all []*leftover) {
 }
 
 // warningsOfHarm returns the warnings that concern the user's service, whatever the verdict.
-func (t *tester) warningsOfHarm() (warnings []spec.Remark) {
-	byHand := "To remove it by hand, delete everything whose name begins with " + t.api.Prefix
+func (pl *player) warningsOfHarm() (warnings []spec.Remark) {
+	byHand := "To remove it by hand, delete everything whose name begins with " + pl.api.Prefix
 	// A pair leaves whatever one of its writes leaves, which need not be said again.
 	var causes []*leftover
 	rounds := map[*leftover]int{}
-	for _, left := range t.sortedLeftovers() {
+	for _, left := range pl.sortedLeftovers() {
 		explains := func(cause *leftover) bool {
 			isInRound := func(c Call) bool { return slices.Contains(strings.Split(left.after.writes(), "+"), c.Write) }
 			return cause.read == left.read && algo.All(cause.after.Calls, isInRound)
@@ -257,13 +257,13 @@ func (t *tester) warningsOfHarm() (warnings []spec.Remark) {
 			"of %s may still be in the service. Add a request to the cleanup, or mend the one that should remove it. %s%s",
 			brief, cause.read, phrase.Count(rounds[cause], "round"), byHand, cause.transcript)))
 	}
-	if t.failures != nil {
-		failure := slices.MinFunc(t.failures, func(a, b failedCleanup) int { return len(a.after.Calls) - len(b.after.Calls) })
+	if pl.failures != nil {
+		failure := slices.MinFunc(pl.failures, func(a, b failedCleanup) int { return len(a.after.Calls) - len(b.after.Calls) })
 		warnings = append(warnings, remark.DataLeft.Warning("some test data may be left",
 			fmt.Sprintf("the cleanup failed %s, so the data of %s may still be in the service. %s\n%s",
-				failure.after.afterWrites(), phrase.Count(len(t.failures), "round"), byHand, failure.text)))
+				failure.after.afterWrites(), phrase.Count(len(pl.failures), "round"), byHand, failure.text)))
 	}
-	if t.reusesIDs && t.api.RemovesData {
+	if pl.reusesIDs && pl.api.RemovesData {
 		const brief = "the service reuses ids"
 		warnings = append(warnings, remark.IDsReused.Warning(brief, brief+", so a call for a row that the other call has "+
 			"deleted would hit whichever row has got that id. Let nobody else create data during the search"))
@@ -272,8 +272,8 @@ func (t *tester) warningsOfHarm() (warnings []spec.Remark) {
 }
 
 // leftData returns an error if some test data may be left.
-func (t *tester) leftData() (err error) {
-	for _, w := range t.warningsOfHarm() {
+func (pl *player) leftData() (err error) {
+	for _, w := range pl.warningsOfHarm() {
 		if remark.DataLeft.Is(w) {
 			err = errors.Join(err, errors.New(w.Text))
 		}

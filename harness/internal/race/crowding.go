@@ -12,8 +12,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"pinyon/harness/internal/async"
@@ -22,11 +23,12 @@ import (
 
 // crowding is what a search knows about the size of its batches.
 type crowding struct {
-	// batchSize is how many rounds may have data at once. whySmaller is "" unless it has been lowered.
-	batchSize  int
-	whySmaller string
+	// batchSize is how many rounds may have data at once. If it has been lowered, crowded is the field that differed, or nil
+	// if a setup failed.
+	batchSize int
+	crowded   *field
 	// isNoise has the fields that are known to differ whatever the size of a batch; see doubtfulFields.
-	isNoise map[string]bool
+	isNoise map[field]bool
 }
 
 // A doubt is two states after the calls of a round, which may differ only because of the other rounds of a batch.
@@ -39,43 +41,43 @@ type doubt struct {
 var errCrowded = errors.New("the rounds of a batch have disturbed each other")
 
 // doubtfulFields names what differs between two states, apart from ids, times and the fields in isNoise.
-func (t *tester) doubtfulFields(a, b []*observation) (fields []string) {
-	add := func(field string) {
-		if !t.isNoise[field] {
-			fields = append(fields, field)
+func (pl *player) doubtfulFields(a, b []*observation) (fields []field) {
+	add := func(f field) {
+		if !pl.isNoise[f] {
+			fields = append(fields, f)
 		}
 	}
 	for i := range min(len(a), len(b)) {
 		if !haveSameSource(a[i], b[i]) && !a[i].mayBeTransient() && !b[i].mayBeTransient() {
-			add("the status of " + t.api.Reads[i])
+			add(field{read: i, aspect: itsStatus})
 		} else if haveSameSource(a[i], b[i]) {
 			n := &noise{isText: a[i].IsText}
 			n.learn([]any{a[i].value()}, []any{b[i].value()})
-			for _, field := range n.describe(t.api.Reads[i]) {
-				if field.mayHideRaces {
-					add(field.text)
+			n.visitIgnored(field{read: i}, func(f field, n *noise) {
+				if !looksLikeIDOrTime(f, n) {
+					add(f)
 				}
-			}
+			})
 		}
 	}
 	return fields
 }
 
-func (t *tester) acceptAsNoise(fields []string) {
-	for _, field := range fields {
-		t.isNoise[field] = true
+func (pl *player) acceptAsNoise(fields []field) {
+	for _, f := range fields {
+		pl.isNoise[f] = true
 	}
 }
 
 // doubtAbout compares a serial round that has not been added yet with the latest of the same calls. It may return nil.
-func (t *tester) doubtAbout(r *round) *doubt {
-	earlier := t.serialRounds(r.Calls...)
-	if t.batchSize == 1 || len(earlier) == 0 || t.mayFreeIDs(r) {
+func (pl *player) doubtAbout(r *round) *doubt {
+	earlier := pl.serialRounds(r.Calls...)
+	if pl.batchSize == 1 || len(earlier) == 0 || pl.mayFreeIDs(r) {
 		return nil
 	}
 	last := earlier[len(earlier)-1]
-	if last.hasTransientError() || r.hasTransientError() || slices.EqualFunc(last.state, r.state, t.areSame) ||
-		t.doubtfulFields(last.state, r.state) == nil {
+	if last.hasTransientError() || r.hasTransientError() || slices.EqualFunc(last.state, r.state, pl.areSame) ||
+		pl.doubtfulFields(last.state, r.state) == nil {
 		return nil
 	}
 	return &doubt{r, last.state, r.state}
@@ -83,20 +85,20 @@ func (t *tester) doubtAbout(r *round) *doubt {
 
 // doubtAboutRaces reads the first round of each pair that seems to race again, after another wait. If its state has
 // become right by then, its jobs may only have stood in a queue.
-func (t *tester) doubtAboutRaces(ctx context.Context, batch []*round) (doubts []doubt, _ error) {
-	later := time.Now().Add(t.Settle)
+func (pl *player) doubtAboutRaces(ctx context.Context, batch []*round) (doubts []doubt, _ error) {
+	later := time.Now().Add(pl.Settle)
 	for _, r := range batch {
-		if t.batchSize == 1 || !r.IsConcurrent || r.pair.hasLastingRace || !isRace(t.judge(r)) {
+		if pl.batchSize == 1 || !r.IsConcurrent || r.pair.hasLastingRace || !isRace(pl.judge(r)) {
 			continue
 		}
 		async.Sleep(ctx, time.Until(later))
-		state, err := t.readState(ctx, r)
+		state, err := pl.readState(ctx, r)
 		if err != nil {
 			return nil, err
 		}
 		r.laterStates = append(r.laterStates, state)
-		r.pair.hasLastingRace = isRace(t.judge(r))
-		if !r.pair.hasLastingRace && t.doubtfulFields(r.state, state) != nil {
+		r.pair.hasLastingRace = isRace(pl.judge(r))
+		if !r.pair.hasLastingRace && pl.doubtfulFields(r.state, state) != nil {
 			doubts = append(doubts, doubt{r, r.state, state})
 		}
 	}
@@ -104,23 +106,23 @@ func (t *tester) doubtAboutRaces(ctx context.Context, batch []*round) (doubts []
 }
 
 // awaitBacklog waits while a queue is still working off the calls of a batch, which would delay those of later rounds.
-func (t *tester) awaitBacklog(ctx context.Context, batch []*round) error {
+func (pl *player) awaitBacklog(ctx context.Context, batch []*round) error {
 	states := algo.Map(batch, func(r *round) []*observation { return r.state })
 	for wait := range batch { // each round takes the queue less than Settle
-		async.Sleep(ctx, t.Settle)
+		async.Sleep(ctx, pl.Settle)
 		// The first round has had no others before it in the queue, and one wait is enough for its second job. What changes
 		// in it after that changes by itself, as an age does.
 		isFirstDone := wait > 0
 		hasChanged := make([]bool, len(batch))
 		for i, r := range batch {
-			state, err := t.readState(ctx, r)
+			state, err := pl.readState(ctx, r)
 			if err != nil {
 				return err
 			}
 			if i == 0 && isFirstDone && r.isCopy { // an ordinary batch may have met the backlog of the one before
-				t.acceptAsNoise(t.doubtfulFields(states[i], state))
+				pl.acceptAsNoise(pl.doubtfulFields(states[i], state))
 			}
-			hasChanged[i] = t.doubtfulFields(states[i], state) != nil
+			hasChanged[i] = pl.doubtfulFields(states[i], state) != nil
 			states[i] = state
 		}
 		if isFirstDone && hasChanged[0] || !slices.Contains(hasChanged, true) {
@@ -132,41 +134,41 @@ func (t *tester) awaitBacklog(ctx context.Context, batch []*round) error {
 
 // settleDoubt returns errCrowded if the states of a doubt differ because of their batches. It tests each field by itself,
 // since noise in one field must not hide crowding in another.
-func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
-	if t.doubtfulFields(d.earlier, d.later) == nil { // an earlier doubt was about the same fields
+func (pl *player) settleDoubt(ctx context.Context, d doubt) error {
+	if pl.doubtfulFields(d.earlier, d.later) == nil { // an earlier doubt was about the same fields
 		return nil
 	}
-	states, err := t.playCopies(ctx, d.round, 1)
+	states, err := pl.playCopies(ctx, d.round, 1)
 	if err != nil || states == nil { // without a state, the next doubt about these fields is tested again
 		return err
 	}
 	alone := states[0]
-	t.acceptAsNoise(t.fieldsWithThirdValue(d, alone))
-	fields := t.doubtfulFields(d.earlier, d.later)
+	pl.acceptAsNoise(pl.fieldsWithThirdValue(d, alone))
+	fields := pl.doubtfulFields(d.earlier, d.later)
 	if fields == nil {
 		return nil
 	}
-	together, err := t.playCopies(ctx, d.round, t.batchSize+fewestAffected-1)
+	together, err := pl.playCopies(ctx, d.round, pl.batchSize+fewestAffected-1)
 	if _, isOfSetup := errors.AsType[SetupError](err); isOfSetup && len(together) > 0 {
-		t.lowerBatchSize(len(together), "the setup failed")
+		pl.lowerBatchSize(len(together), nil)
 		return errCrowded
 	} else if err != nil {
 		return err
 	}
-	affected := t.roundsAffectedAtOneEnd(alone, together)
+	affected := pl.roundsAffectedAtOneEnd(alone, together)
 	if len(affected) > 0 {
 		// A field with the time of day may have moved on in the middle of the batch. It then stays so in a round alone.
-		if states, err = t.playCopies(ctx, d.round, 1); err != nil {
+		if states, err = pl.playCopies(ctx, d.round, 1); err != nil {
 			return err
 		}
 	}
-	for _, field := range algo.SortedKeys(affected) {
-		if states == nil || !slices.Contains(t.doubtfulFields(alone, states[0]), field) {
-			t.lowerBatchSize(len(together)-affected[field], strings.TrimSuffix(field, whetherThere)+" differed")
+	for _, f := range slices.SortedFunc(maps.Keys(affected), compareFields) {
+		if states == nil || !slices.Contains(pl.doubtfulFields(alone, states[0]), f) {
+			pl.lowerBatchSize(len(together)-affected[f], &f)
 			return errCrowded
 		}
 	}
-	t.acceptAsNoise(fields)
+	pl.acceptAsNoise(fields)
 	return nil
 }
 
@@ -176,17 +178,17 @@ const fewestAffected = 3
 
 // roundsAffectedAtOneEnd returns, by field, how many of the first or the last states of a batch differ from that of a round
 // alone. It accepts as noise the fields whose differences are scattered, which a smaller batch could not show as clearly.
-func (t *tester) roundsAffectedAtOneEnd(alone []*observation, together [][]*observation) map[string]int {
-	byField := map[string]int{}
-	unlikeAlone := algo.Map(together, func(state []*observation) []string { return t.doubtfulFields(alone, state) })
-	for _, field := range slices.Compact(algo.Sorted(slices.Concat(unlikeAlone...))) {
-		differs := algo.Map(unlikeAlone, func(ofRound []string) bool { return slices.Contains(ofRound, field) })
+func (pl *player) roundsAffectedAtOneEnd(alone []*observation, together [][]*observation) map[field]int {
+	byField := map[field]int{}
+	unlikeAlone := algo.Map(together, func(state []*observation) []field { return pl.doubtfulFields(alone, state) })
+	for _, f := range sortedFields(slices.Concat(unlikeAlone...)) {
+		differs := algo.Map(unlikeAlone, func(ofRound []field) bool { return slices.Contains(ofRound, f) })
 		affected := algo.Count(differs, func(differs bool) bool { return differs })
 		stretches := len(slices.Compact(differs))
 		if affected >= fewestAffected && stretches == 2 {
-			byField[field] = affected
+			byField[f] = affected
 		} else if stretches > 3 { // a value that only the middle of a queue has makes three
-			t.acceptAsNoise([]string{field})
+			pl.acceptAsNoise([]field{f})
 		}
 	}
 	return byField
@@ -194,60 +196,66 @@ func (t *tester) roundsAffectedAtOneEnd(alone []*observation, together [][]*obse
 
 // fieldsWithThirdValue returns the fields of a doubt in which a round that was played alone differs from both its states.
 // Those are taken for serial numbers, random values, or fields that move on with the time of day.
-func (t *tester) fieldsWithThirdValue(d doubt, alone []*observation) []string {
-	unlikeEarlier := t.doubtfulFields(d.earlier, alone)
-	unlikeLater := t.doubtfulFields(d.later, alone)
-	return algo.Filter(t.doubtfulFields(d.earlier, d.later), func(field string) bool {
-		return slices.Contains(unlikeEarlier, field) && slices.Contains(unlikeLater, field)
+func (pl *player) fieldsWithThirdValue(d doubt, alone []*observation) []field {
+	unlikeEarlier := pl.doubtfulFields(d.earlier, alone)
+	unlikeLater := pl.doubtfulFields(d.later, alone)
+	return algo.Filter(pl.doubtfulFields(d.earlier, d.later), func(f field) bool {
+		return slices.Contains(unlikeEarlier, f) && slices.Contains(unlikeLater, f)
 	})
 }
 
 // playCopies plays the calls of r in so many rounds at once, and returns their states. The rounds are not kept.
 // If a setup fails, it returns the states of the rounds before that one too.
-func (t *tester) playCopies(ctx context.Context, r *round, count int) (states [][]*observation, playErr error) {
-	defer t.removeAll(ctx)
+func (pl *player) playCopies(ctx context.Context, r *round, count int) (states [][]*observation, playErr error) {
+	defer pl.removeAll(ctx)
 	var copies []*round
 	for len(copies) < count {
 		one := &round{Plan: Plan{Calls: r.Calls, IsConcurrent: r.IsConcurrent}, pair: r.pair, isCopy: true}
-		if playErr = t.play(ctx, one); playErr != nil {
+		if playErr = pl.play(ctx, one); playErr != nil {
 			break
 		}
 		copies = append(copies, one)
 	}
 	for _, one := range copies {
-		async.Sleep(ctx, time.Until(one.ended.Add(t.Settle)))
+		async.Sleep(ctx, time.Until(one.ended.Add(pl.Settle)))
 		var err error
-		if one.state, err = t.readState(ctx, one); err != nil {
+		if one.state, err = pl.readState(ctx, one); err != nil {
 			return nil, err
 		}
 		if !one.hasTransientError() { // such a round may or may not have had its effect
 			states = append(states, one.state)
 		}
 	}
-	if len(copies) > 1 && t.doubtfulFields(copies[0].state, copies[len(copies)-1].state) != nil {
-		playErr = cmp.Or(t.awaitBacklog(ctx, copies), playErr)
+	if len(copies) > 1 && pl.doubtfulFields(copies[0].state, copies[len(copies)-1].state) != nil {
+		playErr = cmp.Or(pl.awaitBacklog(ctx, copies), playErr)
 	}
 	return states, playErr
 }
 
 // lowerBatchSize takes the number of rounds that the service could have at once. Other rounds may weigh more than those.
-func (t *tester) lowerBatchSize(tolerated int, why string) {
-	t.batchSize = max(1, tolerated/2)
-	t.whySmaller = why
+func (pl *player) lowerBatchSize(tolerated int, crowded *field) {
+	pl.batchSize = max(1, tolerated/2)
+	pl.crowded = crowded
 }
 
-// startOver forgets all rounds but round 0, which was played alone, and all noise.
-func (t *tester) startOver() error {
-	first := t.serialRounds()[0]
-	t.serial = map[string][]*round{t.orderKey(nil): {first}}
-	for _, n := range t.noise {
-		*n = noise{}
+// describeCrowding says why the batches have become smaller, or returns "".
+func (pl *player) describeCrowding() string {
+	if pl.batchSize == roundsPerBatch {
+		return ""
 	}
-	t.noiseVersion++
-	t.firstTimeout = map[string]*round{}
-	t.weighsChance = false
-	t.pairs = nil
-	t.latest = nil
-	t.begun = 0
-	return t.choosePairs()
+	why := "the setup failed"
+	if pl.crowded != nil {
+		why = pl.api.nameOf(*pl.crowded) + " differed"
+	}
+	return fmt.Sprintf("%s when many rounds had their data at once, as with a quota, a queue or the first page of a list, "+
+		"so the search went on with %d at a time", why, pl.batchSize)
+}
+
+// startOver replaces the evidence by one that has only round 0, which was played alone.
+func (pl *player) startOver() {
+	first := pl.serialRounds()[0]
+	pl.evidence, _ = newEvidence(pl.api, pl.Options) // it has accepted the same options before
+	pl.adopt(first)
+	pl.latest = nil
+	pl.begun = 0
 }

@@ -4,8 +4,10 @@ package race
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -31,25 +33,20 @@ type (
 
 // show returns a value for people. Of the objects in a list, it has only the names.
 func show(value any) string {
-	switch value := value.(type) {
+	switch value := outlineOf(value).(type) {
 	case absent:
 		return "(absent)"
-	case label:
-		return string(value)
 	case failedRead:
 		return fmt.Sprintf("(failed, %d)", value)
-	case []any:
-		if slices.ContainsFunc(value, isObject) {
-			names := phrase.Each(value, func(item any) string { return nameOf(item, value) })
-			names = slices.Compact(algo.Sorted(names))
-			return phrase.JoinNonEmpty(": ", phrase.Count(len(value), "item"), phrase.JoinNonEmpty(", ", names...))
+	case outline:
+		if value.items == 0 {
+			return "{" + value.names[0] + ", ...}"
 		}
-	case map[string]any:
-		if name := nameOf(value, nil); name != "" && len(value) > 1 {
-			return "{" + name + ", ...}"
-		}
+		return phrase.JoinNonEmpty(": ", phrase.Count(value.items, "item"), phrase.JoinNonEmpty(", ", value.names...))
+	case json.RawMessage:
+		return strings.ReplaceAll(string(value), encode(masked), masked)
 	}
-	return strings.ReplaceAll(encode(value), encode(masked), masked)
+	return fmt.Sprint(value) // a label
 }
 
 // texts returns the values of d for people. If they are long lists, each shows only the items that some other lacks.
@@ -103,12 +100,39 @@ func isObject(value any) bool {
 	return is
 }
 
+// lookAlike compares two values without going into the objects in them, whose fields have differences of their own.
+func lookAlike(a, b any) bool { return reflect.DeepEqual(outlineOf(a), outlineOf(b)) }
+
+// An outline stands for an object, or for a list that has objects.
+type outline struct {
+	items int      // 0 for an object
+	names []string // see nameOf; sorted and distinct
+}
+
+// outlineOf returns the outline of a value, or else its JSON. The values that are no JSON stay as they are.
+func outlineOf(value any) any {
+	switch value := value.(type) {
+	case absent, label, failedRead:
+		return value
+	case []any:
+		if slices.ContainsFunc(value, isObject) {
+			names := phrase.Each(value, func(item any) string { return nameOf(item, value) })
+			return outline{len(value), slices.Compact(algo.Sorted(names))}
+		}
+	case map[string]any:
+		if name := nameOf(value, nil); name != "" && len(value) > 1 {
+			return outline{names: []string{name}}
+		}
+	}
+	return json.RawMessage(encode(value))
+}
+
 // differsFrom reports whether the concurrent round shows another value than round i.
-func (d difference) differsFrom(i int) bool { return show(d.values[0]) != show(d.values[i]) }
+func (d difference) differsFrom(i int) bool { return !lookAlike(d.values[0], d.values[i]) }
 
 // fitsNoOrder reports whether no serial round has the value of the concurrent one.
 func (d difference) fitsNoOrder() bool {
-	return !slices.ContainsFunc(d.values[1:], func(value any) bool { return show(value) == show(d.values[0]) })
+	return !slices.ContainsFunc(d.values[1:], func(value any) bool { return lookAlike(value, d.values[0]) })
 }
 
 // differences lists the fields in which the first of some rounds differs from any other.

@@ -15,15 +15,15 @@ import (
 )
 
 // commonest returns the first of the races whose state is the most common.
-func (t *tester) commonest(races []judgment) judgment {
+func (rp reporter) commonest(races []judgment) judgment {
 	timesOf := func(j judgment) int {
-		return algo.Count(races, func(other judgment) bool { return slices.EqualFunc(j.state, other.state, t.areSame) })
+		return algo.Count(races, func(other judgment) bool { return slices.EqualFunc(j.state, other.state, rp.areSame) })
 	}
 	return slices.MaxFunc(races, func(a, b judgment) int { return timesOf(a) - timesOf(b) })
 }
 
 // example sets a concurrent round beside one round of each serial order.
-func (t *tester) example(j judgment) *report.RaceExample {
+func (rp reporter) example(j judgment) *report.RaceExample {
 	kinds := map[finding]string{hang: "hang", wrongState: "state", wrongOutcomes: "outcomes"}
 	e := &report.RaceExample{Kind: kinds[j.finding], Offset: j.Offset, Orders: []string{"at once"}}
 	for client, reply := range j.replies {
@@ -31,8 +31,8 @@ func (t *tester) example(j judgment) *report.RaceExample {
 	}
 	rounds := []*round{j.round}
 	var orders [][]Call
-	for _, order := range t.distinct(j.orders) {
-		serial := t.typicalRound(order)
+	for _, order := range rp.distinct(j.orders) {
+		serial := rp.typicalRound(order)
 		if serial == nil {
 			continue
 		}
@@ -49,7 +49,7 @@ func (t *tester) example(j judgment) *report.RaceExample {
 	}
 	for _, d := range tellingDifferences(rounds) {
 		field := report.RaceField{
-			Read: t.api.Reads[d.read], Status: j.state[d.read].Status, Path: d.path, Place: d.place,
+			Read: rp.api.Reads[d.read], Status: j.state[d.read].Status, Path: d.path, Place: d.place,
 			Values: d.texts(),
 		}
 		if j.finding == wrongState {
@@ -97,8 +97,8 @@ func replyFields(own *observation, client int, serial []*round, orders [][]Call)
 }
 
 // typicalRound returns a round of a serial order, if possible one without a chance error, or nil if there is none.
-func (t *tester) typicalRound(order []Call) *round {
-	rounds := t.serialRounds(order...)
+func (e *evidence) typicalRound(order []Call) *round {
+	rounds := e.serialRounds(order...)
 	if rounds == nil {
 		return nil
 	}

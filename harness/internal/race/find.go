@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
-	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Options say how Find searches.
@@ -40,188 +40,89 @@ const DefaultRounds = 8
 // ErrNoSuchPair is in the error about a name in Options.Only.
 var ErrNoSuchPair = errors.New("no such pair")
 
-// tester is the state of one search.
-type tester struct {
-	Options
-	service Service
-	api     API
-	pairs   []*pair
-
-	serial map[string][]*round // by orderKey
-	noise  map[source]*noise
-	// weighsChance is false until all pairs have had the rounds that they need in any case; see serialEvidence.
-	weighsChance bool
-	// noiseVersion grows whenever the noise does.
-	noiseVersion int
-
-	// changedFields has, by write, the paths of the fields that it changed in the trial.
-	changedFields map[string][]string
-	// traces has the trace of each operation (traces.go), and statements all that it has made in the trial. Both are nil
-	// without a proxy.
-	traces, statements map[string][]statement
-	// freesIDs has the writes after which the service has given out an id again; see playBatch.
-	freesIDs map[string]bool
-	// firstTimeout has, by write, the round in which it first got no reply.
-	firstTimeout map[string]*round
-	cleanups
-	crowding
-	progress
-
-	latest     *pair // whose calls were made last
-	roundCount int
-	hasWarned  bool // see warnEarly
-}
-
 // Find tries the pairs of a service's writes. If ctx ends or the service fails after the trial, it returns what it has
 // found so far.
-func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err error) {
-	t := &tester{
-		Options: o, service: service, freesIDs: map[string]bool{},
-		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
-		cleanups: cleanups{leftovers: map[cleanupKind]*leftover{}},
-		crowding: crowding{batchSize: roundsPerBatch, isNoise: map[string]bool{}},
-		progress: progress{started: time.Now()},
-	}
-	if t.api, err = service.Describe(ctx, Settings{Timeout: o.Timeout, Proxy: o.Proxy}); err != nil {
+func Find(ctx context.Context, service Service, o Options) (*report.Races, error) {
+	api, err := service.Describe(ctx, Settings{Timeout: o.Timeout, Proxy: o.Proxy})
+	if err != nil {
 		return nil, err
 	}
-	if err := t.choosePairs(); err != nil {
+	pl := newPlayer(service, o)
+	if pl.evidence, err = newEvidence(api, o); err != nil {
 		return nil, err
 	}
-	if err := t.tryCleanup(ctx); err != nil {
-		return nil, t.failureOfTrial(ctx, err)
+	if err := pl.tryCleanup(ctx); err != nil {
+		return nil, pl.failureOfTrial(ctx, err)
 	}
 	for {
-		err := t.trial(ctx)
+		err := pl.trial(ctx)
 		if err != nil && !errors.Is(err, errCrowded) {
-			return nil, t.failureOfTrial(ctx, err)
+			return nil, pl.failureOfTrial(ctx, err)
 		}
 		if err == nil {
-			t.warnEarly()
-			err = t.playPairs(ctx)
+			pl.warnEarly()
+			err = pl.playPairs(ctx)
 		}
 		if !errors.Is(err, errCrowded) {
-			return t.results(err), nil
+			return pl.results(err), nil
 		}
-		if err := t.startOver(); err != nil {
-			return nil, err
-		}
+		pl.startOver()
 	}
 }
 
-func (t *tester) failureOfTrial(ctx context.Context, err error) error {
+func (pl *player) scheduler() scheduler { return scheduler{pl.evidence, pl.Rounds} }
+func (pl *player) reporter() reporter   { return reporter{pl.scheduler()} }
+
+// results returns the report. stopped is why the search ended early, or nil.
+func (pl *player) results(stopped error) *report.Races {
+	r := pl.reporter().results()
+	if stopped != nil {
+		r.Stopped = stopped.Error()
+	}
+	remark.SmallerBatches.Note(r, pl.describeCrowding())
+	r.AddRemarks(pl.warningsOfHarm()...)
+	return r
+}
+
+func (pl *player) failureOfTrial(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		err = errors.New("it was interrupted")
 	}
-	return errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
+	return errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), pl.leftData())
 }
 
 // warnEarly passes on the warnings that the trial has shown, unless it has done so before.
-func (t *tester) warnEarly() {
-	if t.Warn == nil || t.hasWarned {
+func (pl *player) warnEarly() {
+	if pl.Warn == nil || pl.hasWarned {
 		return
 	}
-	t.hasWarned = true
-	for _, w := range slices.Concat(t.warningsOfHarm(), t.warningsOfProxy()) {
+	pl.hasWarned = true
+	for _, w := range slices.Concat(pl.warningsOfHarm(), pl.reporter().warningsOfProxy()) {
 		firstLine, _, _ := strings.Cut(w.Text, "\n")
-		t.Warn(firstLine)
+		pl.Warn(firstLine)
 	}
 }
 
 // playPairs plays rounds until all pairs have their verdicts. It returns why it has stopped early, or nil.
-func (t *tester) playPairs(ctx context.Context) (err error) {
+func (pl *player) playPairs(ctx context.Context) (err error) {
 	for err == nil {
-		batch := t.nextBatch()
-		if batch == nil && t.weighsChance {
+		pl.noteSuspicions()
+		batch := pl.scheduler().nextBatch()
+		if batch == nil && pl.weighsChance {
 			break
 		}
-		t.weighsChance = t.weighsChance || batch == nil
-		t.estimateRounds(batch)
-		err = t.playBatch(ctx, batch)
+		pl.weighsChance = pl.weighsChance || batch == nil
+		pl.updateProgress(batch)
+		for _, r := range batch {
+			r.pair.hasNewNoise = r.pair.hasNewNoise && r.IsConcurrent // new serial rounds will show whether there is more
+		}
+		err = pl.playBatch(ctx, batch)
 	}
-	t.weighsChance = true // also if the search has stopped early
+	pl.weighsChance = true // also if the search has stopped early
 	if err != nil && ctx.Err() != nil {
 		return errors.New("it was interrupted")
-	} else if err != nil && t.latest != nil {
-		return fmt.Errorf("after a round of %s: %w", t.latest.name(), err)
+	} else if err != nil && pl.latest != nil {
+		return fmt.Errorf("after a round of %s: %w", pl.latest.name(), err)
 	}
 	return err
-}
-
-// choosePairs lists every pair of writes, or those that Only names in either order.
-func (t *tester) choosePairs() error {
-	unknown := slices.Clone(t.Only)
-	for i, first := range t.api.Writes {
-		for _, second := range t.api.Writes[i:] {
-			p := &pair{calls: []Call{{Write: first.Name}, {Write: second.Name, Client: 1}}}
-			namesPair := func(name string) bool { return name == p.name() || name == second.Name+"+"+first.Name }
-			if len(t.Only) == 0 || slices.ContainsFunc(t.Only, namesPair) {
-				t.pairs = append(t.pairs, p)
-				unknown = slices.DeleteFunc(unknown, namesPair)
-			}
-		}
-	}
-	// A read that has been mended may no longer store anything, and its pair must still be there to pass.
-	for _, write := range t.api.Writes {
-		for _, read := range t.api.Reads {
-			namesPair := func(name string) bool { return name == write.Name+"+"+read || name == read+"+"+write.Name }
-			if at := slices.IndexFunc(unknown, namesPair); at >= 0 && t.Proxy == 0 {
-				return fmt.Errorf("%w %q, since %s is a read; only --proxy pairs a read with a write", ErrNoSuchPair, unknown[at], read)
-			} else if at >= 0 {
-				t.pairs = append(t.pairs, &pair{calls: []Call{{Write: write.Name}, {Write: read, Client: 1}}})
-				unknown = slices.DeleteFunc(unknown, namesPair)
-			}
-		}
-	}
-	if len(unknown) > 0 {
-		names := phrase.Each(t.api.Writes, func(w Write) string { return w.Name })
-		return fmt.Errorf("%w %q; join two of the writes %s, as in %s+%s",
-			ErrNoSuchPair, unknown[0], strings.Join(names, ", "), names[0], names[len(names)-1])
-	}
-	return nil
-}
-
-// writes returns the names of the writes that are in some pair.
-func (t *tester) writes() (names []string) {
-	for _, p := range t.pairs {
-		for _, call := range p.calls {
-			if !slices.Contains(names, call.Write) && !t.isRead(call.Write) {
-				names = append(names, call.Write)
-			}
-		}
-	}
-	return names
-}
-
-func (t *tester) isRead(operation string) bool { return slices.Contains(t.api.Reads, operation) }
-
-// nextBatch returns the next rounds of the first pairs that need any. It takes no further pair whose rounds do not fit,
-// since playBatch would split the batch, and wait for each part.
-func (t *tester) nextBatch() (batch []*round) {
-	t.racing = 0
-	isFull := false
-	for _, p := range t.pairs {
-		s := t.standingOf(p)
-		if s.isConfirmed(fewestRaces) || s.confirmedSite() != nil {
-			t.racing++
-		}
-		if isFull {
-			continue
-		}
-		if len(s.races) == 0 {
-			p.firstSuspicion = 0
-		} else if p.firstSuspicion == 0 {
-			p.firstSuspicion = len(p.concurrent)
-		}
-		rounds := t.nextRounds(s)
-		isFull = batch != nil && len(batch)+len(rounds) > roundsPerBatch
-		if isFull {
-			continue
-		}
-		if slices.ContainsFunc(rounds, func(r *round) bool { return !r.IsConcurrent }) {
-			p.hasNewNoise = false
-		}
-		batch = append(batch, rounds...)
-	}
-	return batch
 }

@@ -38,14 +38,14 @@ type judgment struct {
 // bothOrders returns the serial orders of two calls.
 func bothOrders(calls []Call) [][]Call { return [][]Call{calls, {calls[1], calls[0]}} }
 
-func (t *tester) judge(r *round) judgment {
+func (e *evidence) judge(r *round) judgment {
 	j := judgment{round: r, finding: wrongState, orders: bothOrders(r.Calls)}
 	if r.hasHung {
 		j.finding = hang
 		return j
 	}
 	for client, reply := range r.replies {
-		j.isUnusual[client] = reply.mayBeTransient() || !reply.succeeded() && t.serialShare(r, client) <= 0.5
+		j.isUnusual[client] = reply.mayBeTransient() || !reply.succeeded() && e.serialShare(r, client) <= 0.5
 		if j.isUnusual[client] {
 			j.orders = append(j.orders, []Call{r.Calls[1-client]})
 		}
@@ -54,9 +54,9 @@ func (t *tester) judge(r *round) judgment {
 		j.orders = append(j.orders, nil)
 	}
 	for _, order := range j.orders {
-		for _, serial := range t.serialRounds(order...) {
+		for _, serial := range e.serialRounds(order...) {
 			if j.finding != nothing {
-				j.finding = max(j.finding, t.compare(j, order, serial))
+				j.finding = max(j.finding, e.compare(j, order, serial))
 			}
 		}
 	}
@@ -64,15 +64,15 @@ func (t *tester) judge(r *round) judgment {
 }
 
 // compare returns what the round of j has, and one serial round lacks.
-func (t *tester) compare(j judgment, order []Call, serial *round) finding {
-	fits := func(state []*observation) bool { return slices.EqualFunc(state, serial.state, t.areSame) }
+func (e *evidence) compare(j judgment, order []Call, serial *round) finding {
+	fits := func(state []*observation) bool { return slices.EqualFunc(state, serial.state, e.areSame) }
 	if !fits(j.state) && !slices.ContainsFunc(j.laterStates, fits) {
 		return wrongState
 	}
 	found := nothing
 	if j.isUnusual[0] || j.isUnusual[1] {
 		found = newError
-	} else if !maps.Equal(t.repetitionsAcrossCalls(j.round), t.repetitionsAcrossCalls(serial)) {
+	} else if !maps.Equal(e.repetitionsAcrossCalls(j.round), e.repetitionsAcrossCalls(serial)) {
 		found = otherReplies
 	}
 	for i, call := range order {
@@ -80,7 +80,7 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 		case j.isUnusual[call.Client] && !reply.IsRefusal: // it may or may not have taken effect
 		case reply.succeeded() != serial.replies[i].succeeded():
 			return wrongOutcomes
-		case !t.areSame(reply, serial.replies[i]):
+		case !e.areSame(reply, serial.replies[i]):
 			found = min(found, otherReplies)
 		}
 	}
@@ -89,11 +89,11 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 
 // serialShare returns how often a client got the reply that it has in the concurrent round r, as a share of the rounds
 // of the serial order in which that was most common.
-func (t *tester) serialShare(r *round, client int) (share float64) {
+func (e *evidence) serialShare(r *round, client int) (share float64) {
 	for _, order := range bothOrders(r.Calls) {
 		at := slices.Index(order, r.Calls[client])
-		rounds := t.serialRounds(order...)
-		same := algo.Count(rounds, func(serial *round) bool { return t.areSame(r.replies[client], serial.replies[at]) })
+		rounds := e.serialRounds(order...)
+		same := algo.Count(rounds, func(serial *round) bool { return e.areSame(r.replies[client], serial.replies[at]) })
 		share = max(share, float64(same)/float64(max(len(rounds), 1)))
 	}
 	return share

@@ -462,7 +462,7 @@ func (s *worsening) Read(ctx context.Context, round int) ([]Reply, error) {
 func TestAServiceThatStopsWorkingDoesNotPass(t *testing.T) {
 	for want, s := range map[string]*worsening{
 		"w0+w0: unknown: a call got no reply": {write: &Reply{Error: "no reply", TimedOut: true}},
-		"w0+w0: vacuous: both calls always":   {write: &Reply{Error: "busy", Status: 503, End: 1}},
+		"w0+w0: vacuous: both calls kept":     {write: &Reply{Error: "busy", Status: 503, End: 1}},
 		"w0+w0: vacuous: a rate limit kept":   {write: &Reply{Error: "quota", Status: 429, End: 1}},
 		"w0+w0: vacuous: all reads failed":    {read: &Reply{Error: "quota", Status: 403}},
 	} {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
 )
 
 // noise says what to leave out of the JSON values at one path, and below it. All items of a list have the same path.
@@ -236,58 +235,4 @@ func (n *noise) learnPairings(xs, ys []map[string]any) {
 		}
 		n.field(key).isDropped = false
 	}
-}
-
-// An ignoredField is a path at which something is left out.
-type ignoredField struct {
-	text string
-	// mayHideRaces is false if the field looks like an id or a time.
-	mayHideRaces bool
-}
-
-// whetherThere follows the path of a field of which nothing counts.
-const whetherThere = " (and whether it is there)"
-
-// describe lists what is left out at path and below it.
-func (n *noise) describe(path string) (fields []ignoredField) {
-	mayBeData := !nameOfIDOrTime().MatchString(path)
-	switch {
-	case n == nil:
-		return nil
-	case n.isDropped:
-		return []ignoredField{{path + whetherThere, mayBeData}}
-	case n.isMasked:
-		fields = append(fields, ignoredField{path, mayBeData && n.hasData})
-	}
-	if n.fixedKeys != nil {
-		fields = append(fields, ignoredField{text: path + " (only the keys that are ids)"})
-	}
-	for _, key := range algo.SortedKeys(n.fields) {
-		fields = append(fields, n.fields[key].describe(path+selector(key))...)
-	}
-	return append(fields, n.items.describe(path+"[]")...)
-}
-
-// nameOfIDOrTime matches a path that ends in a name such as id, owner_id, createdAt or url.
-var nameOfIDOrTime = lazyregexp.New(`((?i:[^a-z](id|uuid|guid|url|href|etag|at|on|time|timestamp|date))|` +
-	`[a-z](Id|ID|Url|URL|At|Time|Date))s?\W*$`)
-
-// isIDOrTime reports whether a string, a number or a boolean is a time, or looks like an id or a link.
-func isIDOrTime(value any) bool {
-	const shortestID = 8
-	_, isMoment := value.(moment)
-	text, _ := value.(string)
-	isLongWord := len(text) >= shortestID && !strings.Contains(text, " ")
-	return isMoment || text == PresentTime || strings.HasPrefix(text, "{$") ||
-		isLongWord && strings.ContainsAny(text, "0123456789")
-}
-
-var identifier = lazyregexp.New(`^[A-Za-z_]\w*$`)
-
-// selector returns the step in a path of jq that leads to a field.
-func selector(key string) string {
-	if key == anyKey || identifier().MatchString(key) {
-		return "." + key
-	}
-	return "[" + encode(key) + "]"
 }

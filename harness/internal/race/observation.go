@@ -13,13 +13,14 @@ import (
 
 // observation is a reply, with the noise of all replies that have its operation and its status.
 type observation struct {
-	Reply // of its Value, use the method value
-	noise *noise
+	Reply  // of its Value, use the method value
+	source source
+	noise  *noise
 	// packed is the JSON of a large Value, which is then nil. As a tree, it would take about 25 times the memory.
 	packed string
 	played time.Time
 
-	text        string // see tester.textOf
+	text        string // see evidence.textOf
 	textVersion int
 }
 
@@ -30,14 +31,19 @@ type source struct {
 	succeeded bool
 }
 
-// observe keeps a reply of a round that was played at the given time.
-func (t *tester) observe(operation string, r Reply, played time.Time) *observation {
-	from := source{operation: operation, status: r.Status, succeeded: r.succeeded()}
-	if t.noise[from] == nil {
-		t.noise[from] = &noise{}
+// noiseOf returns the noise of a source, which it creates if necessary.
+func (e *evidence) noiseOf(from source) *noise {
+	if e.noise[from] == nil {
+		e.noise[from] = &noise{}
 	}
-	t.noise[from].isText = r.IsText
-	o := &observation{Reply: r, noise: t.noise[from], played: played}
+	return e.noise[from]
+}
+
+// observe keeps a reply of a round that was played at the given time.
+func (e *evidence) observe(operation string, r Reply, played time.Time) *observation {
+	from := source{operation: operation, status: r.Status, succeeded: r.succeeded()}
+	o := &observation{Reply: r, source: from, noise: e.noiseOf(from), played: played}
+	o.noise.isText = r.IsText
 	const mostUnpackedLeaves = 2000
 	if countLeaves(r.Value) > mostUnpackedLeaves {
 		o.packed = encode(r.Value)
@@ -60,8 +66,8 @@ func (o *observation) value() (value any) {
 }
 
 // textOf returns the value of o without its noise, or the digest of that if it is long.
-func (t *tester) textOf(o *observation) string {
-	if o.text == "" || o.textVersion != t.noiseVersion {
+func (e *evidence) textOf(o *observation) string {
+	if o.text == "" || o.textVersion != e.noiseVersion {
 		var repetitions []string
 		for _, one := range repetitionsIn(o) {
 			repetitions = append(repetitions, one.path+string(one.text))
@@ -71,27 +77,27 @@ func (t *tester) textOf(o *observation) string {
 			digest := sha256.Sum256([]byte(o.text))
 			o.text = string(digest[:])
 		}
-		o.textVersion = t.noiseVersion
+		o.textVersion = e.noiseVersion
 	}
 	return o.text
 }
 
 // haveSameSource reports whether two replies have the same operation and status, and both or neither succeeded.
-func haveSameSource(a, b *observation) bool { return a.noise == b.noise }
+func haveSameSource(a, b *observation) bool { return a.source == b.source }
 
-func (t *tester) areSame(a, b *observation) bool {
-	return haveSameSource(a, b) && t.textOf(a) == t.textOf(b)
+func (e *evidence) areSame(a, b *observation) bool {
+	return haveSameSource(a, b) && e.textOf(a) == e.textOf(b)
 }
 
 // learnNoise takes all that differs between two lists of replies for noise.
-func (t *tester) learnNoise(xs, ys []*observation) (hasLearned bool) {
+func (e *evidence) learnNoise(xs, ys []*observation) (hasLearned bool) {
 	for i, x := range xs {
-		if !haveSameSource(x, ys[i]) || t.areSame(x, ys[i]) {
+		if !haveSameSource(x, ys[i]) || e.areSame(x, ys[i]) {
 			continue
 		}
 		x.noise.learn([]any{x.value()}, []any{ys[i].value()})
 		learnRepetitions(repetitionsIn(x), repetitionsIn(ys[i]))
-		t.noiseVersion++
+		e.noiseVersion++
 		hasLearned = true
 	}
 	return hasLearned

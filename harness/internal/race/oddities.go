@@ -16,9 +16,9 @@ import (
 )
 
 // newErrorIn returns the client whose call in j failed as it did in neither order, or -1.
-func (t *tester) newErrorIn(j judgment, matches func(*observation) bool) int {
+func (e *evidence) newErrorIn(j judgment, matches func(*observation) bool) int {
 	for client, reply := range j.replies {
-		if j.finding == newError && j.isUnusual[client] && matches(reply) && t.serialShare(j.round, client) == 0 {
+		if j.finding == newError && j.isUnusual[client] && matches(reply) && e.serialShare(j.round, client) == 0 {
 			return client
 		}
 	}
@@ -53,12 +53,13 @@ func (s standing) lackingForOddity(o oddity) int {
 }
 
 // remarkOnOddities returns the warnings and the notices for a pair.
-func (t *tester) remarkOnOddities(s standing) (warnings []spec.Remark, notices []spec.Remark) {
+func (rp reporter) remarkOnOddities(s standing) []spec.Remark {
+	var warnings, notices []spec.Remark
 	all := slices.Concat(s.judgments, s.pausedJudgments())
 	inRounds := func(odd oddity) string {
 		where := ""
 		if odd.site != nil {
-			paused := t.traces[s.calls[odd.site.client].Write][odd.site.after]
+			paused := rp.traces[s.calls[odd.site.client].Write][odd.site.after]
 			where = fmt.Sprintf(" with a pause after %c's %s", 'A'+odd.site.client, paused.Text)
 		}
 		return fmt.Sprintf("%s: in %d of %s%s, the reads showed nothing wrong, but ", s.name(), len(odd.rounds), phrase.Count(odd.among, "round"), where)
@@ -72,7 +73,7 @@ func (t *tester) remarkOnOddities(s standing) (warnings []spec.Remark, notices [
 		warnings = append(warnings, remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
 			inRounds(s.otherReplies)+"the replies were those of neither order. That is a race if both callers are told "+
 				"that they won, or if it shows damage that no read does. It is harmless if a reply only shows the other "+
-				"call's change"+t.replyLines(s.otherReplies.rounds[0])))
+				"call's change"+rp.replyLines(s.otherReplies.rounds[0])))
 	} else if len(s.otherReplies.rounds) > 0 && !races {
 		notices = remark.OddReplies.Notices(inRounds(s.otherReplies) + "the replies were those of neither order. " +
 			"That may be noise; raise --rounds to tell")
@@ -80,24 +81,24 @@ func (t *tester) remarkOnOddities(s standing) (warnings []spec.Remark, notices [
 	if isWarning(s.serverErrors) {
 		warnings = append(warnings, remark.ServerErrors.Warning("overlapping calls get server errors in "+s.name(),
 			inRounds(s.serverErrors)+"a call got a server error as it did in neither order. A deadlock or an unhandled "+
-				"conflict can cause that; the service's log should say which"+t.replyLines(s.serverErrors.rounds[0])))
+				"conflict can cause that; the service's log should say which"+rp.replyLines(s.serverErrors.rounds[0])))
 	}
 	lacksWarning := func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }
-	if failed := algo.Filter(all, func(j judgment) bool { return t.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
-		client := t.newErrorIn(failed[0], lacksWarning)
+	if failed := algo.Filter(all, func(j judgment) bool { return rp.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
+		client := rp.newErrorIn(failed[0], lacksWarning)
 		notices = append(notices, remark.NewErrors.Notices(inRounds(oddity{rounds: failed, among: len(all)})+
 			"a call failed as it did in neither order; "+s.calls[client].Write+" got "+
 			phrase.Clip(failed[0].replies[client].Error, 160))...)
 	}
-	return warnings, notices
+	return append(warnings, notices...)
 }
 
 // replyLines sets the replies of a concurrent round beside those of each serial order. Each line begins with a line break.
-func (t *tester) replyLines(j judgment) (text string) {
+func (rp reporter) replyLines(j judgment) (text string) {
 	rounds := []*round{j.round}
 	labels := []string{"at once"}
-	for _, order := range t.distinct(bothOrders(j.Calls)) {
-		if serial := t.typicalRound(order); serial != nil {
+	for _, order := range rp.distinct(bothOrders(j.Calls)) {
+		if serial := rp.typicalRound(order); serial != nil {
 			rounds = append(rounds, serial)
 			labels = append(labels, nameOfOrder(serial.Calls))
 		}
@@ -109,17 +110,17 @@ func (t *tester) replyLines(j judgment) (text string) {
 			label = ""
 		}
 	}
-	return text + t.replyDifferences(j)
+	return text + rp.replyDifferences(j)
 }
 
 // replyDifferences names some fields in which the replies of j differ from those of the nearest serial round, since an
 // excerpt may end before them. Each line begins with a line break.
-func (t *tester) replyDifferences(j judgment) string {
+func (rp reporter) replyDifferences(j judgment) string {
 	const mostLines = 3
 	var nearest []string
 	// Two calls that make the same request share their serial rounds, but either may have come first.
 	for _, order := range bothOrders(j.Calls) {
-		r := t.typicalRound(order)
+		r := rp.typicalRound(order)
 		if r == nil {
 			continue
 		}
@@ -138,7 +139,7 @@ func (t *tester) replyDifferences(j judgment) string {
 			}
 		}
 		if lines == nil && j.finding == otherReplies {
-			across := []map[*noise]repetition{t.repetitionsAcrossCalls(j.round), t.repetitionsAcrossCalls(r)}
+			across := []map[*noise]repetition{rp.repetitionsAcrossCalls(j.round), rp.repetitionsAcrossCalls(r)}
 			for _, d := range differentRepetitions(across) {
 				lines = append(lines, fmt.Sprintf("\n  the replies have %s, but %s in the order %s",
 					phrase.JoinNonEmpty(" ", d.place, show(d.values[0])), show(d.values[1]), nameOfOrder(order)))

@@ -37,16 +37,16 @@ type site struct {
 }
 
 // sitesOf returns a site for each gap of a pair.
-func (t *tester) sitesOf(p *pair) (sites []*site) {
+func (e *evidence) sitesOf(p *pair) (sites []*site) {
 	sites = algo.Map(p.gaps, func(g gap) *site { return &site{gap: g} })
 	for _, r := range p.paused {
 		switch at := sites[slices.Index(p.gaps, r.gap)]; {
 		case r.pauseOutcome() == Missed:
 			at.misses++
 		case r.Pause.IsAlone:
-			at.alone = append(at.alone, t.judge(r))
+			at.alone = append(at.alone, e.judge(r))
 		default:
-			at.rounds = append(at.rounds, t.judge(r))
+			at.rounds = append(at.rounds, e.judge(r))
 		}
 	}
 	return sites
@@ -118,30 +118,30 @@ func (at *site) hasEnded() bool {
 }
 
 // nextPausedRounds returns the next serial orders and paused rounds of a pair. Both are empty if it needs no more.
-func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round) {
+func (sc scheduler) nextPausedRounds(s standing) (serial [][]Call, paused []*round) {
 	if s.sites == nil {
 		return nil, nil
 	}
-	serial = t.missingOrders(s)
+	serial = sc.missingOrders(s)
 	if at := s.confirmedSite(); at != nil {
-		return serial, t.roundsToWiden(s, at)
+		return serial, sc.roundsToWiden(s, at)
 	}
 	if at := s.suspectSite(); at != nil {
 		if !at.hasEnoughRaces() {
-			paused = t.roundsAt(s, at, racesAtPause-len(at.races()))
+			paused = sc.roundsAt(s, at, racesAtPause-len(at.races()))
 		}
 		missing := s.lackingAt(at, len(paused))
 		if s.hasNewNoise {
 			missing = max(missing, len(s.calls))
 		}
 		if at.tested() == 1 { // most suspects are confirmed, and each batch costs a wait
-			paused = append(paused, t.roundsToWiden(s, at)...)
+			paused = append(paused, sc.roundsToWiden(s, at)...)
 		}
 		return append(serial, s.moreSerialRounds(missing-len(serial))...), paused
 	}
 	for _, at := range s.sites {
-		if (at.isUsual || t.Rounds > DefaultRounds) && len(paused) < roundsPerBatch {
-			paused = append(paused, t.roundsToTest(s, at, 1)...)
+		if (at.isUsual || sc.rounds > DefaultRounds) && len(paused) < roundsPerBatch {
+			paused = append(paused, sc.roundsToTest(s, at, 1)...)
 		}
 	}
 	if serial != nil || paused != nil {
@@ -153,7 +153,7 @@ func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round)
 		case len(odd.rounds) >= fewestRaces:
 			serial = append(serial, s.moreSerialRounds(s.lackingForOddity(odd))...)
 		case odd.site.tested() < racesAtPause && !odd.site.isExhausted():
-			paused = append(paused, t.roundsAt(s, odd.site, fewestRaces-len(odd.rounds))...)
+			paused = append(paused, sc.roundsAt(s, odd.site, fewestRaces-len(odd.rounds))...)
 		}
 	}
 	return serial, paused
@@ -161,30 +161,30 @@ func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round)
 
 // roundsToTest returns the rounds that a site still needs until it has raced, or has been tested so many times.
 // Each of those tests has its own allowance of idle waits.
-func (t *tester) roundsToTest(s standing, at *site, times int) []*round {
+func (sc scheduler) roundsToTest(s standing, at *site, times int) []*round {
 	idleWaits := len(at.rounds) - at.tested()
 	switch {
 	case at.tested() >= times || len(at.races()) > 0 || at.misses >= mostMisses:
 		return nil
 	case idleWaits == 0:
-		return t.roundsAt(s, at, 1)
-	case t.servesOneCallAtATime() || algo.Count(s.pausedJudgments(), isIdleWait) >= times*max(mostIdleWaits, t.Rounds):
+		return sc.roundsAt(s, at, 1)
+	case sc.servesOneCallAtATime() || algo.Count(s.pausedJudgments(), isIdleWait) >= times*max(mostIdleWaits, sc.rounds):
 		return nil
 	}
-	return t.roundsAt(s, at, min(times*mostIdleWaitsAtPause-idleWaits, roundsPerStep))
+	return sc.roundsAt(s, at, min(times*mostIdleWaitsAtPause-idleWaits, roundsPerStep))
 }
 
 // servesOneCallAtATime reports whether many pauses have been played, and the other call has waited outside the databases
 // at nearly all of them. A background job can make an occasional pause look otherwise.
-func (t *tester) servesOneCallAtATime() bool {
+func (sc scheduler) servesOneCallAtATime() bool {
 	count := map[PauseOutcome]int{}
-	for _, p := range t.pairs {
+	for _, p := range sc.pairs {
 		for _, r := range p.paused {
 			count[r.pauseOutcome()]++
 		}
 	}
 	const waitsPerException = 20
-	return count[WaitedElsewhere] >= max(mostIdleWaits, t.Rounds, waitsPerException*(count[Ended]+count[WaitedInDatabase]))
+	return count[WaitedElsewhere] >= max(mostIdleWaits, sc.rounds, waitsPerException*(count[Ended]+count[WaitedInDatabase]))
 }
 
 // windowAround returns the indexes of the first and the last of the adjacent sites that race, around a confirmed one.
@@ -205,7 +205,7 @@ func (s standing) windowAround(confirmed *site) (first, last int) {
 
 // roundsToWiden returns the rounds that tell where the window of a confirmed race ends, and whether it needs the other
 // call at all.
-func (t *tester) roundsToWiden(s standing, confirmed *site) (rounds []*round) {
+func (sc scheduler) roundsToWiden(s standing, confirmed *site) (rounds []*round) {
 	first, last := s.windowAround(confirmed)
 	for _, side := range []struct{ edge, direction int }{{first, -1}, {last, 1}} {
 		for step := 1; step <= gapsPerStep; step++ {
@@ -216,15 +216,15 @@ func (t *tester) roundsToWiden(s standing, confirmed *site) (rounds []*round) {
 			// The gap that ends the window is tested twice, so that one odd round does not cut it short.
 			if at := s.sites[i]; len(at.rounds) > 0 || at.misses > 0 {
 				if step == 1 {
-					rounds = append(rounds, t.roundsToTest(s, at, 2)...)
+					rounds = append(rounds, sc.roundsToTest(s, at, 2)...)
 				}
 				break
 			}
-			rounds = append(rounds, t.roundsAt(s, s.sites[i], 1)...)
+			rounds = append(rounds, sc.roundsAt(s, s.sites[i], 1)...)
 		}
 	}
 	if algo.All(confirmed.alone, isRace) && !confirmed.harmsAlone() && confirmed.misses < mostRoundsAtPause {
-		alone := t.roundsAt(s, confirmed, 1)[0]
+		alone := sc.roundsAt(s, confirmed, 1)[0]
 		alone.Pause.IsAlone = true
 		rounds = append(rounds, alone)
 	}
@@ -235,19 +235,19 @@ func (t *tester) roundsToWiden(s standing, confirmed *site) (rounds []*round) {
 func (at *site) harmsAlone() bool { return len(at.alone) >= 2 && algo.All(at.alone, isRace) }
 
 // roundsAt returns so many new rounds that pause at a site.
-func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
+func (sc scheduler) roundsAt(s standing, at *site, count int) (rounds []*round) {
 	other := s.calls[1-at.client].Write
 	// If the other call makes no statement for longer than all of it usually takes, it is waiting for the paused one.
-	patience := 50*time.Millisecond + t.usualLength(other)
+	patience := 50*time.Millisecond + sc.usualLength(other)
 	var otherShapes []string
-	for _, one := range t.statements[other] {
+	for _, one := range sc.statements[other] {
 		if one.isOwn() {
 			otherShapes = append(otherShapes, one.Shape)
 		}
 	}
 	for range count {
 		pause := &Pause{
-			Client: at.client, Point: pointOf(t.traces[s.calls[at.client].Write], at.gap), Patience: patience,
+			Client: at.client, Point: pointOf(sc.traces[s.calls[at.client].Write], at.gap), Patience: patience,
 			OtherShapes: otherShapes,
 		}
 		rounds = append(rounds, &round{pair: s.pair, gap: at.gap, Plan: Plan{Calls: s.calls, IsConcurrent: true, Pause: pause}})
@@ -256,14 +256,14 @@ func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
 }
 
 // reliesOnPauses reports whether a pair has gaps, and each that it usually tries has been tested or is still to come.
-func (t *tester) reliesOnPauses(s standing) bool {
+func (sc scheduler) reliesOnPauses(s standing) bool {
 	needsTiming := func(at *site) bool {
 		if !at.isUsual || at.tested() > 0 || len(at.rounds)+at.misses == 0 {
 			return false
 		}
 		// Timing cannot help against a single worker. But in Redis, the pause itself may have stopped the other call.
-		trace := t.traces[s.calls[at.client].Write]
-		return trace[heldIn(trace, at.gap)].IsRedis || !t.servesOneCallAtATime()
+		trace := sc.traces[s.calls[at.client].Write]
+		return trace[heldIn(trace, at.gap)].IsRedis || !sc.servesOneCallAtATime()
 	}
 	isUsual := func(at *site) bool { return at.isUsual }
 	return slices.ContainsFunc(s.sites, isUsual) && !slices.ContainsFunc(s.sites, needsTiming)

@@ -22,22 +22,22 @@ type progress struct {
 
 // showProgress says that a round of p is about to be played, after a wait for a rate limit that may be 0. p is nil in the
 // trial.
-func (t *tester) showProgress(p *pair, wait time.Duration) {
-	if t.Progress == nil {
+func (pl *player) showProgress(p *pair, wait time.Duration) {
+	if pl.Progress == nil {
 		return
 	}
 	text := "trying the setup and each write alone"
 	if p != nil {
-		t.begun = max(t.begun, slices.Index(t.pairs, p)+1)
-		perRound := time.Since(t.started) / time.Duration(t.roundCount)
-		left := perRound*time.Duration(max(t.lastRound-t.roundCount, 1)) + wait
+		pl.begun = max(pl.begun, slices.Index(pl.pairs, p)+1)
+		perRound := time.Since(pl.started) / time.Duration(pl.roundCount)
+		left := perRound*time.Duration(max(pl.lastRound-pl.roundCount, 1)) + wait
 		text = fmt.Sprintf("%d of %d pairs begun, about %s left, %s so far; trying %s",
-			t.begun, len(t.pairs), roughly(left), phrase.Count(t.racing, "race"), p.name())
+			pl.begun, len(pl.pairs), roughly(left), phrase.Count(pl.racing, "race"), p.name())
 	}
 	if wait > 0 {
 		text = WithWait(text, wait)
 	}
-	t.Progress(text)
+	pl.Progress(text)
 }
 
 // WithWait returns a line of progress that also says how much longer a rate limit makes the search wait.
@@ -53,13 +53,17 @@ func roughly(d time.Duration) string {
 	return fmt.Sprintf("%d s", (d+time.Second-1)/time.Second)
 }
 
-// estimateRounds sets lastRound, before a batch is played. Each pair that has yet to begin is expected to take as many
+// updateProgress sets the figures before a batch is played. Each pair that has yet to begin is expected to take as many
 // rounds as the average so far, and at least the usual number.
-func (t *tester) estimateRounds(batch []*round) {
-	waiting := algo.Count(t.pairs, func(p *pair) bool {
+func (pl *player) updateProgress(batch []*round) {
+	pl.racing = algo.Count(pl.pairs, func(p *pair) bool {
+		s := pl.standingOf(p)
+		return s.isConfirmed(fewestRaces) || s.confirmedSite() != nil
+	})
+	waiting := algo.Count(pl.pairs, func(p *pair) bool {
 		return p.concurrent == nil && p.paused == nil && !slices.ContainsFunc(batch, func(r *round) bool { return r.pair == p })
 	})
-	planned := t.roundCount + len(batch)
+	planned := pl.roundCount + len(batch)
 	const serialOrders = 2
-	t.lastRound = planned + waiting*max(t.Rounds+serialOrders, planned/max(len(t.pairs)-waiting, 1))
+	pl.lastRound = planned + waiting*max(pl.Rounds+serialOrders, planned/max(len(pl.pairs)-waiting, 1))
 }

@@ -96,13 +96,13 @@ func learnRepetitions(xs, ys map[*noise]repetition) (hasLearned bool) {
 }
 
 // repetitionsAcrossCalls returns the repetitions in the two replies of a round, if those have the same source.
-func (t *tester) repetitionsAcrossCalls(r *round) map[*noise]repetition {
+func (e *evidence) repetitionsAcrossCalls(r *round) map[*noise]repetition {
 	if len(r.replies) != 2 || !haveSameSource(r.replies[0], r.replies[1]) {
 		return nil
 	}
-	if r.repetitions == nil || r.repetitionsVersion != t.noiseVersion {
+	if r.repetitions == nil || r.repetitionsVersion != e.noiseVersion {
 		r.repetitions = repetitionsIn(r.replies...)
-		r.repetitionsVersion = t.noiseVersion
+		r.repetitionsVersion = e.noiseVersion
 	}
 	return r.repetitions
 }

@@ -3,7 +3,6 @@ package race
 // This file makes the report of a search, with the noise that all its rounds have shown.
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,54 +13,43 @@ import (
 	"pinyon/internal/remark"
 )
 
-// results returns the report. stopped is why the search ended early, or nil.
-func (t *tester) results(stopped error) *report.Races {
-	r := &report.Races{}
-	if stopped != nil {
-		r.Stopped = stopped.Error()
-	}
-	unseen := slices.DeleteFunc(t.writes(), t.showsEffect)
-	untested := map[string][]string{} // the names of pairs, by the reason
-	for _, p := range t.pairs {
-		s := t.standingOf(p)
-		result := t.resultOf(s, unseen)
+// A reporter words what the evidence shows.
+type reporter struct{ scheduler }
+
+// results returns the verdicts on the pairs, with the remarks on what they have left untested.
+func (rp reporter) results() *report.Races {
+	r := &report.Races{Noise: rp.describeNoise()}
+	unseen := slices.DeleteFunc(rp.writes(), rp.showsEffect)
+	untested := map[obstacle][]string{} // the names of pairs
+	for _, p := range rp.pairs {
+		s := rp.standingOf(p)
+		result := rp.resultOf(s)
+		if why := rp.obstacleOf(s, unseen); result.Verdict == spec.Consistent && why != noObstacle {
+			result.Verdict = spec.Vacuous
+			result.Reason = why.String()
+			untested[why] = append(untested[why], p.name())
+		}
 		r.Pairs = append(r.Pairs, result)
-		if result.Verdict == spec.Vacuous && result.Reason != needsOtherWrite && result.Reason != noEffect {
-			untested[result.Reason] = append(untested[result.Reason], p.name())
-		}
-		warnings, notices := t.remarkOnOddities(s)
-		r.AddRemarks(warnings...)
-		r.AddRemarks(notices...)
+		r.AddRemarks(rp.remarkOnOddities(s)...)
 	}
-	r.AddRemarks(noticesOfWaits(r.Pairs)...)
-	if t.whySmaller != "" {
-		r.AddRemarks(remark.SmallerBatches.Notices(fmt.Sprintf("%s when many rounds had their data at once, as "+
-			"with a quota, a queue or the first page of a list, so the search went on with %d at a time", t.whySmaller, t.batchSize))...)
-	}
-	var ignoredData []string
-	for from, n := range t.noise {
-		if !slices.Contains(t.api.Reads, from.operation) {
-			continue
-		}
-		for _, field := range n.describe(from.operation) {
-			r.Noise = append(r.Noise, field.text)
-			if field.mayHideRaces {
-				ignoredData = append(ignoredData, field.text)
-			}
-		}
-	}
-	r.Noise = slices.Compact(algo.Sorted(r.Noise))
-	r.AddRemarks(slices.Concat(t.warnings(unseen, untested), t.warningsOfProxy(), t.warningsOfHarm())...)
-	if ignoredData != nil && r.Verdict() == spec.Consistent {
-		r.AddRemarks(remark.FieldsIgnored.Notices("these fields look like neither ids nor times, but differ " +
-			"even between serial rounds, so a race in them would go unseen: " +
-			strings.Join(slices.Compact(algo.Sorted(ignoredData)), ", "))...)
-	}
+	delete(untested, noEffect) // the warnings about its writes say so
+	r.AddRemarks(slices.Concat(noticesOfWaits(r.Pairs), rp.warnings(unseen, untested), rp.warningsOfProxy())...)
 	return r
 }
 
+// describeNoise lists what is left out of the reads.
+func (rp reporter) describeNoise() (lines []string) {
+	notes := map[aspect]string{itsPresence: " (and whether it is there)", itsKeys: " (only the keys that are ids)"}
+	for from, n := range rp.noise {
+		if read := slices.Index(rp.api.Reads, from.operation); read >= 0 {
+			n.visitIgnored(field{read: read}, func(f field, _ *noise) { lines = append(lines, rp.api.nameOf(f)+notes[f.aspect]) })
+		}
+	}
+	return slices.Compact(algo.Sorted(lines))
+}
+
 // warnings takes the names of the writes that show no effect, and of the pairs that were not tested, by the reason.
-func (t *tester) warnings(unseen []string, untested map[string][]string) (warnings []spec.Remark) {
+func (rp reporter) warnings(unseen []string, untested map[obstacle][]string) (warnings []spec.Remark) {
 	warn := func(kind remark.Kind, brief, rest string) {
 		warnings = append(warnings, kind.Warning(brief, brief+rest))
 	}
@@ -69,32 +57,32 @@ func (t *tester) warnings(unseen []string, untested map[string][]string) (warnin
 		warn(remark.EffectUnseen, "no read shows an effect of "+write, ", except perhaps in the noise that -v lists, so "+
 			"its races may go unseen. Check that it works, and that neither its path nor its body names other data, "+
 			"where the cleanup would miss what it adds. Then add a read that shows it, or raise --settle if its effect "+
-			"is delayed"+t.replyAlone(write).Transcript)
+			"is delayed"+rp.replyAlone(write).Transcript)
 	}
-	for i, name := range t.api.Reads {
-		if t.anySerial(func(r *round) bool { return t.textOf(r.state[i]) == encode(masked) }) {
+	for i, name := range rp.api.Reads {
+		if rp.anySerial(func(r *round) bool { return rp.textOf(r.state[i]) == encode(masked) }) {
 			warn(remark.ReadUnchecked, "all of the read "+name+" is noise",
 				", so it was not compared. Let it return only the data of one round, or select that with out")
 		}
-		for _, order := range algo.SortedKeys(t.serial) {
-			if at := slices.IndexFunc(t.serial[order], func(r *round) bool { return t.hasLostRead(r, i) }); at >= 0 {
+		for _, order := range algo.SortedKeys(rp.serial) {
+			if at := slices.IndexFunc(rp.serial[order], func(r *round) bool { return rp.hasLostRead(r, i) }); at >= 0 {
 				warn(remark.ReadUnchecked, "the read "+name+" began to fail after the trial",
-					", and showed no data in those rounds"+t.serial[order][at].state[i].Transcript)
+					", and showed no data in those rounds"+rp.serial[order][at].state[i].Transcript)
 				break
 			}
 		}
 	}
-	for _, reason := range algo.SortedKeys(untested) {
-		warn(remark.PairUntested, reason+" in "+phrase.Count(len(untested[reason]), "pair"),
-			", so no race could show there: "+strings.Join(untested[reason], ", "))
+	for _, why := range algo.SortedKeys(untested) {
+		warn(remark.PairUntested, why.String()+" in "+phrase.Count(len(untested[why]), "pair"),
+			", so no race could show there: "+strings.Join(untested[why], ", ")+why.advice())
 	}
-	for _, key := range t.api.Unused {
+	for _, key := range rp.api.Unused {
 		warn(remark.SettingUnused, "the key "+key+" under http had no effect", ", since it is meant for pinyon run")
 	}
 	return warnings
 }
 
-func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
+func (rp reporter) resultOf(s standing) report.RacePair {
 	all := slices.Concat(s.judgments, s.pausedJudgments())
 	races := algo.Filter(all, isRace)
 	result := report.RacePair{
@@ -106,76 +94,26 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 	}
 	s.countPauses(&result)
 	// A race cannot be told from a serial order that was never played.
-	isJudged := t.missingOrders(s) == nil
+	isJudged := rp.missingOrders(s) == nil
 	confirmed := s.confirmedSite()
 	if confirmed != nil {
 		races = confirmed.races()
 	}
 	if len(races) > 0 {
-		result.Example = t.example(t.commonest(races))
+		result.Example = rp.example(rp.commonest(races))
 	}
 	switch {
 	case isJudged && confirmed != nil:
 		result.Verdict = spec.Violation
-		result.Window = t.window(s, confirmed)
+		result.Window = rp.window(s, confirmed)
 	case isJudged && s.isConfirmed(fewestRaces):
 		result.Verdict = spec.Violation
-	case t.nextRounds(s) != nil:
+	case rp.nextRounds(s) != nil:
 		result.Verdict = spec.Unknown
 		result.Reason = "the search stopped before it had finished this pair"
 	case len(races) > 0:
 		result.Verdict = spec.Unknown
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
-	case s.isThrottled():
-		result.Verdict = spec.Vacuous
-		result.Reason = "a rate limit kept refusing calls"
-	default:
-		result.Reason = t.whyUntested(s, unseen)
-		if result.Reason != "" {
-			result.Verdict = spec.Vacuous
-		}
 	}
 	return result
-}
-
-// These reasons for a vacuous pair get no warning of their own. The first is to be expected, and the second follows from
-// the warnings about its writes.
-const (
-	needsOtherWrite = "a call works only after another write"
-	noEffect        = "no read shows an effect of either call"
-)
-
-// whyUntested says why the rounds of a pair could not have shown a race, or returns "".
-func (t *tester) whyUntested(s standing, unseen []string) string {
-	concurrent := algo.Map(slices.Concat(s.judgments, s.pausedJudgments()), func(j judgment) *round { return j.round })
-	if !slices.ContainsFunc(concurrent, (*round).overlapped) {
-		return "the calls never overlapped"
-	}
-	serial := slices.Concat(algo.Map(bothOrders(s.calls), func(order []Call) []*round { return t.serialRounds(order...) })...)
-	for _, call := range s.calls {
-		hasSuccess := func(r *round) bool {
-			return r.Calls[0].Write == call.Write && r.replies[0].succeeded() || r.endsWithSuccessOf(call.Write)
-		}
-		switch {
-		case slices.ContainsFunc(slices.Concat(serial, concurrent), hasSuccess):
-		case slices.ContainsFunc(t.serialRounds(Call{Write: call.Write}), hasSuccess):
-			return call.Write + " always failed"
-		default:
-			return needsOtherWrite
-		}
-	}
-	hasNoRead := func(r *round) bool {
-		return algo.All(algo.Identity(len(r.state)), func(read int32) bool { return t.hasLostRead(r, int(read)) })
-	}
-	successes := func(r *round) int { return algo.Count(r.replies, (*observation).succeeded) }
-	switch {
-	case algo.All(concurrent, func(r *round) bool { return successes(r) == 0 }):
-		return "both calls always failed"
-	case algo.All(serial, hasNoRead):
-		return "all reads failed"
-	case slices.Contains(unseen, s.calls[0].Write) && slices.Contains(unseen, s.calls[1].Write) &&
-		algo.All(serial, func(r *round) bool { return successes(r) == 2 }):
-		return noEffect
-	}
-	return ""
 }

@@ -58,22 +58,22 @@ type standing struct {
 	serialCount, evidence int
 }
 
-func (t *tester) standingOf(p *pair) standing {
-	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge), sites: t.sitesOf(p)}
+func (e *evidence) standingOf(p *pair) standing {
+	s := standing{pair: p, judgments: algo.Map(p.concurrent, e.judge), sites: e.sitesOf(p)}
 	s.races = algo.Filter(s.judgments, isRace)
 	s.otherReplies = s.oddityOf(func(j judgment) bool { return j.finding == otherReplies })
-	s.serverErrors = s.oddityOf(func(j judgment) bool { return t.newErrorIn(j, isServerError) >= 0 })
-	for _, order := range t.distinct(bothOrders(p.calls)) {
-		s.serialCount += len(t.serialRounds(order...))
+	s.serverErrors = s.oddityOf(func(j judgment) bool { return e.newErrorIn(j, isServerError) >= 0 })
+	for _, order := range e.distinct(bothOrders(p.calls)) {
+		s.serialCount += len(e.serialRounds(order...))
 	}
-	s.evidence = t.serialEvidence(p, s.serialCount)
+	s.evidence = e.serialEvidence(p, s.serialCount)
 	return s
 }
 
 // distinct leaves out the serial orders that make the same requests as an earlier one.
-func (t *tester) distinct(orders [][]Call) (kept [][]Call) {
+func (e *evidence) distinct(orders [][]Call) (kept [][]Call) {
 	for _, order := range orders {
-		if !slices.ContainsFunc(kept, func(other []Call) bool { return t.orderKey(other) == t.orderKey(order) }) {
+		if !slices.ContainsFunc(kept, func(other []Call) bool { return e.orderKey(other) == e.orderKey(order) }) {
 			kept = append(kept, order)
 		}
 	}
@@ -86,18 +86,37 @@ func (s standing) isConfirmed(times int) bool {
 		slices.ContainsFunc(s.judgments[s.firstSuspicion:], isRace)
 }
 
+// A scheduler derives from the evidence which rounds are still needed. It changes nothing.
+type scheduler struct {
+	*evidence
+	rounds int // Options.Rounds
+}
+
+// nextBatch returns the next rounds of the first pairs that need any. It takes no further pair whose rounds do not fit,
+// since playBatch would split the batch, and wait for each part.
+func (sc scheduler) nextBatch() (batch []*round) {
+	for _, p := range sc.pairs {
+		rounds := sc.nextRounds(sc.standingOf(p))
+		if batch != nil && len(batch)+len(rounds) > roundsPerBatch {
+			break
+		}
+		batch = append(batch, rounds...)
+	}
+	return batch
+}
+
 // nextRounds returns the rounds to play next for a pair, or none if it has its verdict.
-func (t *tester) nextRounds(s standing) []*round {
+func (sc scheduler) nextRounds(s standing) []*round {
 	if s.isThrottled() {
 		return nil
 	}
-	serial, concurrent := t.nextPausedRounds(s)
+	serial, concurrent := sc.nextPausedRounds(s)
 	// Timed rounds come after the pauses, since a race there would make them needless. But each batch costs a wait, so
 	// they join the first pauses if those are few.
 	areFewPauses := s.paused == nil && len(concurrent) <= roundsPerStep
 	if areFewPauses || serial == nil && concurrent == nil && s.confirmedSite() == nil {
 		var timed []*round
-		serial, timed = t.nextTimedRounds(s)
+		serial, timed = sc.nextTimedRounds(s)
 		concurrent = append(concurrent, timed...)
 	}
 	// The two kinds take turns, so that whatever changes with time affects both.
@@ -122,16 +141,16 @@ func (s standing) moreSerialRounds(count int) (orders [][]Call) {
 }
 
 // nextTimedRounds returns the next serial orders of a pair, and its next concurrent rounds without a pause.
-func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
+func (sc scheduler) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 	played := len(s.concurrent)
-	orders := t.distinct(bothOrders(s.calls))
-	serial = t.missingOrders(s)
+	orders := sc.distinct(bothOrders(s.calls))
+	serial = sc.missingOrders(s)
 	concurrent := 0
 	suspects := s.races
-	usual := t.Rounds
-	if t.reliesOnPauses(s) { // timing is left with the races within one statement, in memory or in files
-		usual = (t.Rounds + 1) / 2
-	} else if played >= t.Rounds && t.interferes(s) {
+	usual := sc.rounds
+	if sc.reliesOnPauses(s) { // timing is left with the races within one statement, in memory or in files
+		usual = (sc.rounds + 1) / 2
+	} else if played >= sc.rounds && sc.interferes(s) {
 		usual *= 2
 	}
 	switch {
@@ -145,7 +164,7 @@ func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 				missing = max(missing, s.lackingForOddity(odd))
 			} else if len(odd.rounds) > 0 && odd.site == nil {
 				suspects = odd.rounds
-				concurrent = min(usual+(t.Rounds+1)/2-played, roundsPerStep)
+				concurrent = min(usual+(sc.rounds+1)/2-played, roundsPerStep)
 			}
 		}
 		serial = s.moreSerialRounds(missing)
@@ -157,7 +176,7 @@ func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 		if s.isConfirmed(needed) {
 			return nil, nil
 		}
-		concurrent = min(s.firstSuspicion+max(furtherRounds, t.Rounds)-played, roundsPerStep)
+		concurrent = min(s.firstSuspicion+max(furtherRounds, sc.rounds)-played, roundsPerStep)
 		missing := played + concurrent - s.serialCount
 		if s.hasNewNoise && concurrent > 0 {
 			missing = max(missing, len(orders))
@@ -167,11 +186,11 @@ func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 		}
 		serial = s.moreSerialRounds(missing)
 		if concurrent > 0 { // the orders that leave out a failed call may have unknown noise too
-			serial = append(serial, slices.DeleteFunc(t.doubtedOrders(s.races), func(order []Call) bool { return len(order) == 2 })...)
+			serial = append(serial, slices.DeleteFunc(sc.doubtedOrders(s.races), func(order []Call) bool { return len(order) == 2 })...)
 		}
 	}
 	for i := range concurrent {
-		plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, suspects, played+i)}
+		plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: sc.offset(s, suspects, played+i)}
 		timed = append(timed, &round{pair: s.pair, Plan: plan})
 	}
 	return serial, timed
@@ -179,20 +198,20 @@ func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 
 // interferes reports whether the writes of a pair change a common field, or one has made the other fail. Most races are
 // in such pairs, so they get twice the rounds.
-func (t *tester) interferes(s standing) bool {
+func (e *evidence) interferes(s standing) bool {
 	hasFailure := func(r *round) bool { return !algo.All(r.replies, (*observation).succeeded) }
 	return slices.ContainsFunc(s.concurrent, hasFailure) ||
-		slices.ContainsFunc(t.changedFields[s.calls[0].Write], func(field string) bool {
-			return slices.Contains(t.changedFields[s.calls[1].Write], field)
+		slices.ContainsFunc(e.changedFields[s.calls[0].Write], func(f field) bool {
+			return slices.Contains(e.changedFields[s.calls[1].Write], f)
 		})
 }
 
 // missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is
 // needed once. After a race or an odd reply, it is needed twice, which shows its noise.
-func (t *tester) missingOrders(s standing) (missing [][]Call) {
-	missing = algo.Filter(bothOrders(s.calls), func(order []Call) bool { return len(t.serialRounds(order...)) == 0 })
-	for _, order := range t.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments())) {
-		for range 2 - len(t.serialRounds(order...)) {
+func (e *evidence) missingOrders(s standing) (missing [][]Call) {
+	missing = algo.Filter(bothOrders(s.calls), func(order []Call) bool { return len(e.serialRounds(order...)) == 0 })
+	for _, order := range e.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments())) {
+		for range 2 - len(e.serialRounds(order...)) {
 			missing = append(missing, order)
 		}
 	}
@@ -200,17 +219,17 @@ func (t *tester) missingOrders(s standing) (missing [][]Call) {
 }
 
 // doubtedOrders returns the serial orders with which the rounds that have any finding were compared.
-func (t *tester) doubtedOrders(judgments []judgment) (orders [][]Call) {
+func (e *evidence) doubtedOrders(judgments []judgment) (orders [][]Call) {
 	for _, j := range judgments {
 		if j.finding != nothing {
 			orders = append(orders, j.orders...)
 		}
 	}
-	return t.distinct(orders)
+	return e.distinct(orders)
 }
 
 // offset returns the Offset of a pair's concurrent round with the given index. suspects are the rounds to confirm.
-func (t *tester) offset(s standing, suspects []judgment, index int) time.Duration {
+func (sc scheduler) offset(s standing, suspects []judgment, index int) time.Duration {
 	// Three rounds in four repeat the timing of a suspect, if there is one.
 	if len(suspects) > 0 && index%4 != 3 {
 		return suspects[index%len(suspects)].Offset
@@ -221,8 +240,8 @@ func (t *tester) offset(s standing, suspects []judgment, index int) time.Duratio
 	}
 	// The others are spread over the offsets at which most of the shorter call lies within the longer one. Multiples of
 	// the golden ratio cover that range evenly, however many rounds there will be.
-	first := t.usualLength(s.calls[0].Write)
-	second := t.usualLength(s.calls[1].Write)
+	first := sc.usualLength(s.calls[0].Write)
+	second := sc.usualLength(s.calls[1].Write)
 	margin := min(first, second) / 2
 	earliest := min(0, first-second) - margin
 	latest := max(0, first-second) + margin
@@ -231,9 +250,9 @@ func (t *tester) offset(s standing, suspects []judgment, index int) time.Duratio
 }
 
 // usualLength returns the median time that a write has taken as the first call of a serial round.
-func (t *tester) usualLength(write string) time.Duration {
+func (e *evidence) usualLength(write string) time.Duration {
 	var lengths []time.Duration
-	for _, rounds := range t.serial {
+	for _, rounds := range e.serial {
 		for _, r := range rounds {
 			if len(r.Calls) > 0 && r.Calls[0].Write == write {
 				lengths = append(lengths, r.replies[0].End-r.replies[0].Start)

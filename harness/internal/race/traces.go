@@ -44,46 +44,46 @@ func (s statement) ownChanges() []string {
 func readTwice(read string) []Call { return []Call{{Write: read}, {Write: read, Client: 1}} }
 
 // traceOperations works out the traces from the rounds of the trial. It then adds the pairs of the reads that store
-// something, and sets the gaps of all pairs.
-func (t *tester) traceOperations() {
-	t.traces = map[string][]statement{}
-	for _, write := range t.writes() {
-		t.traces[write] = t.commonStatements(t.serialRounds(Call{Write: write}), 0)
+// something if pairsReads is set, and sets the gaps of all pairs.
+func (e *evidence) traceOperations(pairsReads bool) {
+	e.traces = map[string][]statement{}
+	for _, write := range e.writes() {
+		e.traces[write] = e.commonStatements(e.serialRounds(Call{Write: write}), 0)
 	}
-	for _, read := range t.api.Reads {
-		t.traces[read] = t.commonStatements(t.serialRounds(readTwice(read)...), 0)
+	for _, read := range e.api.Reads {
+		e.traces[read] = e.commonStatements(e.serialRounds(readTwice(read)...), 0)
 	}
-	markRoutine(t.traces)
-	for _, write := range t.writes() {
-		if t.replyAlone(write).succeeded() && !slices.ContainsFunc(t.traces[write], statement.isParticularChange) {
-			markOnlyChange(t.traces, write)
+	markRoutine(e.traces)
+	for _, write := range e.writes() {
+		if e.replyAlone(write).succeeded() && !slices.ContainsFunc(e.traces[write], statement.isParticularChange) {
+			markOnlyChange(e.traces, write)
 		}
 	}
-	t.statements = map[string][]statement{}
-	for operation := range t.traces {
-		t.statements[operation] = t.allStatementsOf(operation)
+	e.statements = map[string][]statement{}
+	for operation := range e.traces {
+		e.statements[operation] = e.allStatementsOf(operation)
 	}
-	for _, read := range t.api.Reads {
+	for _, read := range e.api.Reads {
 		// A read that has filled a cache makes fewer statements the second time.
-		again := t.commonStatements(t.serialRounds(readTwice(read)...), 1)
-		storing := slices.DeleteFunc(slices.Clone(t.traces[read]), func(s statement) bool {
+		again := e.commonStatements(e.serialRounds(readTwice(read)...), 1)
+		storing := slices.DeleteFunc(slices.Clone(e.traces[read]), func(s statement) bool {
 			isAlike := func(other statement) bool { return other.Shape == s.Shape }
 			return s.isBackground || len(s.Changes) == 0 && slices.ContainsFunc(again, isAlike)
 		})
-		for _, write := range t.writes() {
-			if len(t.Only) == 0 && conflicting(storing, t.statements[write]) != nil {
-				t.pairs = append(t.pairs, &pair{calls: []Call{{Write: write}, {Write: read, Client: 1}}})
+		for _, write := range e.writes() {
+			if pairsReads && conflicting(storing, e.statements[write]) != nil {
+				e.pairs = append(e.pairs, &pair{calls: []Call{{Write: write}, {Write: read, Client: 1}}})
 			}
 		}
 	}
-	for _, p := range t.pairs {
-		p.gaps = t.gapsOf(p)
+	for _, p := range e.pairs {
+		p.gaps = e.gapsOf(p)
 	}
 }
 
 // commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
 // background work, or fill a cache that lasts. The changes of a poller are left out too.
-func (t *tester) commonStatements(rounds []*round, call int) (common []statement) {
+func (e *evidence) commonStatements(rounds []*round, call int) (common []statement) {
 	// The shorter list has less background work, and so gives the order.
 	shorter := rounds[1].replies[call].Statements
 	longer := rounds[0].replies[call].Statements
@@ -95,7 +95,7 @@ func (t *tester) commonStatements(rounds []*round, call int) (common []statement
 		left[s.Shape]++
 	}
 	for _, s := range shorter {
-		isBackground := slices.Contains(t.api.BackgroundShapes, s.Shape)
+		isBackground := slices.Contains(e.api.BackgroundShapes, s.Shape)
 		if left[s.Shape] > 0 && (!isBackground || len(s.Changes) == 0) {
 			common = append(common, statement{Statement: s, isBackground: isBackground})
 		}
@@ -149,14 +149,14 @@ func markOnlyChange(traces map[string][]statement, write string) {
 
 // allStatementsOf returns the trace of an operation, followed by any other statements that it has made in serial rounds,
 // even after its reply or after another call.
-func (t *tester) allStatementsOf(operation string) []statement {
-	all := slices.Clone(t.traces[operation])
+func (e *evidence) allStatementsOf(operation string) []statement {
+	all := slices.Clone(e.traces[operation])
 	isKnown := map[string]bool{}
-	for _, shape := range slices.Concat(t.api.BackgroundShapes, algo.Map(all, func(s statement) string { return s.Shape })) {
+	for _, shape := range slices.Concat(e.api.BackgroundShapes, algo.Map(all, func(s statement) string { return s.Shape })) {
 		isKnown[shape] = true
 	}
-	for _, order := range algo.SortedKeys(t.serial) {
-		for _, r := range t.serial[order] {
+	for _, order := range algo.SortedKeys(e.serial) {
+		for _, r := range e.serial[order] {
 			for i, call := range r.Calls {
 				for _, s := range slices.Concat(r.replies[i].Statements, r.replies[i].LaterStatements) {
 					if call.Write == operation && !isKnown[s.Shape] {
@@ -204,17 +204,17 @@ type gap struct {
 }
 
 // gapsOf returns the gaps of both calls of a pair, in the order of their traces.
-func (t *tester) gapsOf(p *pair) (gaps []gap) {
+func (e *evidence) gapsOf(p *pair) (gaps []gap) {
 	for client, call := range p.calls {
 		if client == 1 && call.Write == p.calls[0].Write {
 			break
 		}
-		trace := t.traces[call.Write]
-		indexes := conflicting(trace, t.statements[p.calls[1-client].Write])
+		trace := e.traces[call.Write]
+		indexes := conflicting(trace, e.statements[p.calls[1-client].Write])
 		for i, after := range indexes {
 			before := append(indexes, len(trace))[i+1]
 			switch {
-			case t.isRead(call.Write): // it may store what it has read in memory
+			case e.isRead(call.Write): // it may store what it has read in memory
 				gaps = append(gaps, gap{client, after, before, true})
 			case slices.ContainsFunc(trace[before:], statement.changesData): // a later pause would affect only the reply
 				gaps = append(gaps, gap{client, after, before, trace[after].changesData() || trace[before].changesData()})

@@ -29,10 +29,10 @@ func (s standing) countPauses(result *report.RacePair) {
 }
 
 // window describes the confirmed race at a site.
-func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
+func (rp reporter) window(s standing, confirmed *site) *report.RaceWindow {
 	first, last := s.windowAround(confirmed)
 	paused := s.calls[confirmed.client].Write
-	trace := t.traces[paused]
+	trace := rp.traces[paused]
 	w := &report.RaceWindow{
 		Operation: paused, Call: confirmed.client, After: trace[s.sites[first].after].Text, Before: "reply",
 		Races: len(confirmed.races()), Rounds: confirmed.tested(), HarmsAlone: confirmed.harmsAlone(),
@@ -43,9 +43,9 @@ func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
 		w.Before = trace[w.BeforeIndex].Text
 	}
 	for client, call := range s.calls {
-		indexes := conflicting(t.traces[call.Write], t.statements[s.calls[1-client].Write])
+		indexes := conflicting(rp.traces[call.Write], rp.statements[s.calls[1-client].Write])
 		w.Statements[client] = []report.RaceStatement{}
-		for i, one := range t.traces[call.Write] {
+		for i, one := range rp.traces[call.Write] {
 			w.Statements[client] = append(w.Statements[client],
 				report.RaceStatement{Text: one.Text, Conflicts: slices.Contains(indexes, i)})
 		}
@@ -69,10 +69,10 @@ func noticesOfWaits(pairs []report.RacePair) []spec.Remark {
 }
 
 // warningsOfProxy returns a warning for each write that the proxy could not pause.
-func (t *tester) warningsOfProxy() (warnings []spec.Remark) {
-	for _, write := range algo.SortedKeys(t.traces) {
+func (rp reporter) warningsOfProxy() (warnings []spec.Remark) {
+	for _, write := range algo.SortedKeys(rp.traces) {
 		var outcomes []PauseOutcome
-		for _, p := range t.pairs {
+		for _, p := range rp.pairs {
 			for _, r := range p.paused {
 				if r.Calls[r.Pause.Client].Write == write {
 					outcomes = append(outcomes, r.pauseOutcome())
@@ -81,20 +81,20 @@ func (t *tester) warningsOfProxy() (warnings []spec.Remark) {
 		}
 		hasWindow := func(p *pair) bool {
 			isOfWrite := func(c Call) bool { return c.Write == write }
-			return slices.ContainsFunc(p.calls, isOfWrite) && t.standingOf(p).confirmedSite() != nil
+			return slices.ContainsFunc(p.calls, isOfWrite) && rp.standingOf(p).confirmedSite() != nil
 		}
 		// A write that needs another before it changes nothing in its trace.
-		statements := t.traces[write]
-		if !t.isRead(write) && !t.replyAlone(write).succeeded() {
-			statements = t.statements[write]
+		statements := rp.traces[write]
+		if !rp.isRead(write) && !rp.replyAlone(write).succeeded() {
+			statements = rp.statements[write]
 		}
 		switch {
-		case t.isRead(write) && outcomes == nil:
-		case !slices.ContainsFunc(t.traces[write], statement.isOwn):
+		case rp.isRead(write) && outcomes == nil:
+		case !slices.ContainsFunc(rp.traces[write], statement.isOwn):
 			brief := write + " makes no statement through the proxy"
 			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+", so it could not be paused. "+
 				"Put the proxy's ports into the application's settings, and restart the application"))
-		case !t.isRead(write) && !slices.ContainsFunc(statements, statement.isParticularChange) && !slices.ContainsFunc(t.pairs, hasWindow):
+		case !rp.isRead(write) && !slices.ContainsFunc(statements, statement.isParticularChange) && !slices.ContainsFunc(rp.pairs, hasWindow):
 			brief := write + " changes nothing of its own through the proxy"
 			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+". Unless its data is in something that all "+
 				"operations change, such as a session, it could not be paused before its change. "+
