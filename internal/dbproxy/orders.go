@@ -12,7 +12,7 @@ import (
 )
 
 // ordersVersion changes with the meaning of the messages, since a proxy may keep running while Pinyon is upgraded.
-const ordersVersion = 1
+const ordersVersion = 2
 
 const (
 	verbConnect = "connect" // the first order

@@ -15,8 +15,26 @@ type Statement struct {
 	// IsCommit is true of COMMIT, END and EXEC, and of the statements of MySQL that may commit implicitly.
 	IsCommit bool `json:"is_commit,omitempty"`
 	IsRedis  bool `json:"is_redis,omitempty"`
-	// IsAnswered says that the server had begun to reply when the log was read, even if that reply is held.
+	// AddsUp says that making it twice has another effect than making it once, as with an INSERT, SET n = n + 1 or INCR.
+	AddsUp bool `json:"adds_up,omitempty"`
+	// IsInsert and IsDelete are true only of SQL.
+	IsInsert bool `json:"is_insert,omitempty"`
+	IsDelete bool `json:"is_delete,omitempty"`
+
+	// The other fields describe one execution, as it stood when the log was read. Only the log's copies have them.
+
+	// Connection numbers the proxy's clients, from 1.
+	Connection int `json:"connection,omitempty"`
+	// Transaction numbers the transactions of its connection. A statement outside any has a number of its own.
+	Transaction int `json:"transaction,omitempty"`
+	// IsAnswered says that the server had begun to reply, even if that reply is held.
 	IsAnswered bool `json:"is_answered,omitempty"`
+	// HasFailed says that the server answered with an error.
+	HasFailed bool `json:"has_failed,omitempty"`
+	// Rows is the number of rows that the server says it changed or returned, or nil if it does not say.
+	Rows *int `json:"rows,omitempty"`
+	// IsUndone says that it was rolled back, or that its transaction has not been committed yet.
+	IsUndone bool `json:"is_undone,omitempty"`
 }
 
 // Limits on the size of a Statement.
