@@ -15,15 +15,17 @@ func CommittedAdditions(log []Statement) []Statement {
 		if s.HasFailed || s.IsUndone {
 			continue
 		}
-		tableNamed := func(name string) table { return table{s.Connection, s.Transaction, name} }
-		if s.IsDelete {
-			for _, name := range s.Changes {
-				hasDelete[tableNamed(name)] = true
-			}
+		tableNamed := func(name string) table {
+			return table{connection: s.Connection, transaction: s.Transaction, name: name}
 		}
 		replaces := s.IsInsert && !slices.ContainsFunc(s.Changes, func(name string) bool { return !hasDelete[tableNamed(name)] })
 		if s.AddsUp && !replaces && (s.Rows == nil || *s.Rows > 0) {
 			additions = append(additions, s)
+		}
+		if s.IsDelete {
+			for _, name := range s.Changes {
+				hasDelete[tableNamed(name)] = true
+			}
 		}
 	}
 	return additions

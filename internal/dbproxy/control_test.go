@@ -129,11 +129,11 @@ func TestQuiet(t *testing.T) {
 		g.open()
 		go func() {
 			for range 100 {
-				g.observe(&Statement{Shape: "poller"}, nil)
+				g.observe(&Statement{Shape: "poller"}, 1, nil)
 				time.Sleep(10 * time.Millisecond)
 			}
 		}()
-		time.AfterFunc(35*time.Millisecond, func() { g.observe(&Statement{Shape: "job"}, nil) })
+		time.AfterFunc(35*time.Millisecond, func() { g.observe(&Statement{Shape: "job"}, 1, nil) })
 		for _, c := range []struct {
 			ignored []string
 			want    time.Duration
@@ -152,7 +152,7 @@ func TestLogIsBounded(t *testing.T) {
 	var g gate
 	g.open()
 	for i := range MaxLog + 10 {
-		g.observe(&Statement{Shape: strconv.Itoa(i)}, nil)
+		g.observe(&Statement{Shape: strconv.Itoa(i)}, 1, nil)
 	}
 	if len(g.statements()) != MaxLog || len(g.lastSeen) > MaxLog {
 		t.Errorf("the gate has %d statements and %d shapes", len(g.statements()), len(g.lastSeen))

@@ -33,8 +33,9 @@ type gate struct {
 }
 
 type entry struct {
-	statement *Statement
-	ticket    *wire.Ticket
+	statement  *Statement
+	connection int
+	ticket     *wire.Ticket
 }
 
 type pause struct {
@@ -83,7 +84,7 @@ func (g *gate) release() {
 }
 
 // observe logs a statement. If it is at the armed point, its ticket has a pause, which may warn.
-func (g *gate) observe(s *Statement, warn func(string)) *wire.Ticket {
+func (g *gate) observe(s *Statement, connection int, warn func(string)) *wire.Ticket {
 	if !g.isOpen.Load() {
 		return nil
 	}
@@ -94,7 +95,7 @@ func (g *gate) observe(s *Statement, warn func(string)) *wire.Ticket {
 	}
 	ticket := &wire.Ticket{}
 	if len(g.log) < MaxLog {
-		g.log = append(g.log, entry{statement: s, ticket: ticket})
+		g.log = append(g.log, entry{statement: s, connection: connection, ticket: ticket})
 	}
 	now := time.Now()
 	if len(g.lastSeen) >= MaxLog {
@@ -163,7 +164,8 @@ func (g *gate) statements() []Statement {
 	statements := make([]Statement, len(g.log))
 	for i, e := range g.log {
 		statements[i] = *e.statement
-		statements[i].IsAnswered = e.ticket.IsAnswered.Load()
+		statements[i].Connection = e.connection
+		e.ticket.Describe(&statements[i])
 	}
 	return statements
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pinyon/internal/dbproxy/wire"
@@ -18,10 +19,11 @@ const dialTimeout = 10 * time.Second
 
 // A Proxy forwards the connections of its routes.
 type Proxy struct {
-	doors  []door
-	gate   gate
-	inUse  chan struct{} // has an element while a search is connected
-	warner warner
+	doors   []door
+	gate    gate
+	inUse   chan struct{} // has an element while a search is connected
+	warner  warner
+	clients atomic.Int64 // how many have connected
 }
 
 // A door is a listener, with the function that serves each of its connections.
@@ -49,7 +51,9 @@ func (p *Proxy) listen(host string, route Route) error {
 		return fmt.Errorf("cannot listen on port %d: %w", route.Port, cause(err))
 	}
 	w := &watcher{gate: &p.gate, warner: &p.warner, port: route.Port}
-	serve := func(ctx context.Context, client net.Conn) { forward(ctx, route, client, w) }
+	serve := func(ctx context.Context, client net.Conn) {
+		forward(ctx, route, client, connectionWatcher{watcher: w, number: int(p.clients.Add(1))})
+	}
 	p.doors = append(p.doors, door{listener: clients, serve: serve})
 	searches, err := listenForOrders(route.Port)
 	if err != nil {
@@ -104,7 +108,7 @@ func (p *Proxy) accept(ctx context.Context, d door, running *sync.WaitGroup) {
 	}
 }
 
-func forward(ctx context.Context, route Route, client net.Conn, w *watcher) {
+func forward(ctx context.Context, route Route, client net.Conn, w connectionWatcher) {
 	server, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", route.Server)
 	if err != nil {
 		if ctx.Err() == nil {

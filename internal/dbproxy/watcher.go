@@ -18,7 +18,7 @@ const (
 	retryTime = time.Second
 )
 
-// A watcher is the [wire.Watcher] of one port.
+// A watcher has what the connections of one port share.
 type watcher struct {
 	gate           *gate
 	warner         *warner
@@ -26,10 +26,9 @@ type watcher struct {
 	lastPlainStart atomic.Pointer[time.Time]
 }
 
-func (w *watcher) IsWatching() bool                  { return w.gate.isOpen.Load() }
-func (w *watcher) Observe(s *Statement) *wire.Ticket { return w.gate.observe(s, w.Warn) }
-func (w *watcher) Warn(text string)                  { w.warner.warn(fmt.Sprintf("port %d: %s", w.port, text)) }
-func (w *watcher) NotePlainStart()                   { w.lastPlainStart.Store(new(time.Now())) }
+func (w *watcher) IsWatching() bool { return w.gate.isOpen.Load() }
+func (w *watcher) Warn(text string) { w.warner.warn(fmt.Sprintf("port %d: %s", w.port, text)) }
+func (w *watcher) NotePlainStart()  { w.lastPlainStart.Store(new(time.Now())) }
 
 func (w *watcher) WarnUnlessRetried(text string) {
 	// The second connection may be served before the end of the first is noticed.
@@ -39,6 +38,16 @@ func (w *watcher) WarnUnlessRetried(text string) {
 			w.Warn(text)
 		}
 	})
+}
+
+// A connectionWatcher is the [wire.Watcher] of one connection.
+type connectionWatcher struct {
+	*watcher
+	number int
+}
+
+func (w connectionWatcher) Observe(s *Statement) *wire.Ticket {
+	return w.gate.observe(s, w.number, w.Warn)
 }
 
 // A warner prints one warning at a time, and leaves out those that it has printed lately.

@@ -16,7 +16,7 @@ import (
 // OfRedis describes the command with these words, of which there is at least one. Later words may be missing.
 func OfRedis(words [][]byte) *Statement {
 	name := commandName(words[0])
-	s := &Statement{IsRedis: true, IsCommit: name == "EXEC"}
+	s := &Statement{IsRedis: true, IsCommit: name == "EXEC", AddsUp: redisAdditions[name], Parts: redisParts[name]}
 	command, isKnown := redisCommands[name]
 	shown := []string{name}
 	if isKnown {

@@ -52,6 +52,13 @@ var redisCommands = indexCommands([]commandGroup{
 	{keys: afterStreams, reads: "XREAD", writes: "XREADGROUP"},
 })
 
+// redisAdditions has the commands that add up.
+var redisAdditions = setOf(`INCR INCRBY INCRBYFLOAT DECR DECRBY HINCRBY HINCRBYFLOAT ZINCRBY LPUSH RPUSH LPUSHX RPUSHX
+	LINSERT APPEND XADD JSON.NUMINCRBY JSON.ARRAPPEND`)
+
+// redisParts has the commands that end a transaction.
+var redisParts = map[string][]Part{"EXEC": {{Action: Commit}}, "DISCARD": {{Action: Rollback}}, "RESET": {{Action: Rollback}}}
+
 // A commandGroup lists the commands that have their keys in the same places.
 type commandGroup struct {
 	keys          keyFinder

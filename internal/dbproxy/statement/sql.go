@@ -1,6 +1,6 @@
 package statement
 
-// This file makes the text and the shape of an SQL statement from its tokens.
+// This file makes the description of an SQL statement from its tokens.
 
 import (
 	"fmt"
@@ -16,21 +16,46 @@ import (
 func describeSQL(sql string, dialect Dialect, isCut bool) *Statement {
 	all := lex(sql, dialect, isCut)
 	s := &Statement{}
-	words := map[string]bool{}
+	shape := map[string]bool{}
+	var deleted []string // tables
 	for _, one := range all.split() {
+		if len(one) == 0 {
+			continue
+		}
 		hideSettings(one)
-		findTables(one, s)
-		addWords(words, one)
+		var own Statement
+		findTables(one, &own)
+		findEffects(one, &own)
+		addShape(shape, one, own.Names)
+		part := partOf(one, dialect)
+		part.IsIncidental = !own.AddsUp || own.IsInsert && slices.Contains(deleted, own.Changes[0])
+		if own.IsDelete {
+			deleted = append(deleted, own.Changes...)
+		}
+		for _, name := range own.Names {
+			s.addName(name, mentioned)
+		}
+		for _, name := range own.Changes {
+			s.addName(name, changed)
+		}
+		s.Parts = append(s.Parts, part)
+		s.AddsUp = s.AddsUp || !part.IsIncidental
+		s.IsInsert = s.IsInsert || own.IsInsert
+		s.IsDelete = s.IsDelete || own.IsDelete
 		s.IsCommit = s.IsCommit || commits(one)
 	}
-	if len(words) == 0 {
+	if len(shape) == 0 {
 		return nil
+	}
+	s.Parts = slices.Clone(s.Parts[:min(len(s.Parts), maxParts)])
+	for i := range s.Parts {
+		s.Parts[i].IsIncidental = s.Parts[i].IsIncidental && s.AddsUp
 	}
 	if at := slices.IndexFunc(all, func(t token) bool { return t.hasUncertainEnd }); at >= 0 && at+1 < len(all) {
 		all = append(all[:at+1], newToken(symbol, "...", true))
 	}
 	s.Text = shorten(render(all))
-	s.Shape = hashOf(strings.Join(slices.Sorted(maps.Keys(words)), " "))
+	s.Shape = hashOf(strings.Join(slices.Sorted(maps.Keys(shape)), " "))
 	return s
 }
 
@@ -74,30 +99,6 @@ func hideSettings(one tokens) {
 			one[i] = newToken(literal, "", t.followsSpace)
 		}
 		isValue = isValue || t.keyword() == "=" || t.keyword() == "to"
-	}
-}
-
-// These statements name a savepoint, a cursor or a prepared statement. Drivers number such names.
-var hasGeneratedName = setOf("savepoint release rollback prepare execute deallocate declare fetch move close")
-
-// These words stand where another execution of the same code may have a literal.
-var valueWords = setOf("null default")
-
-// isTimeOfChange reports whether a column has a name such as updated_at. A framework that updates only the changed
-// columns leaves it out if the row was last written within the same second.
-func isTimeOfChange(name string) bool {
-	return strings.Contains(name, "updated") || strings.Contains(name, "modified")
-}
-
-// addWords adds the words that make up the shape of a statement. Their order does not count, because some frameworks
-// list the columns in another order in each process.
-func addWords(words map[string]bool, one tokens) {
-	foldsNumbers := hasGeneratedName[one.keyword(0)]
-	for _, t := range one {
-		mayVary := valueWords[t.keyword()] || foldsNumbers && hasDigit(t.lower) || one.keyword(0) == "update" && isTimeOfChange(t.lower)
-		if t.isName() && !mayVary {
-			words[t.lower] = true
-		}
 	}
 }
 

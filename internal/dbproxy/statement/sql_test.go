@@ -107,6 +107,24 @@ func TestShapes(t *testing.T) {
 		{"INSERT INTO t (a, b) VALUES (1, 'x')", "insert into t (b, a) values (NULL, $1), (DEFAULT, true) -- id=7"},
 		{"SELECT a FROM t WHERE b IN ($1)", "SELECT a FROM t WHERE b IN (1, -2, 3)"},
 		{"UPDATE t SET a = 1 WHERE b", "UPDATE t SET a = 1, t.updated_on = '' WHERE b"},
+		{"UPDATE t SET total = total + 1", "UPDATE t SET total=total+-2"},
+		{"UPDATE t SET total = total - 1", "UPDATE t SET total = total - $1"},
+		{"UPDATE t SET total = 49", "UPDATE t SET total = -49"},
+		{"UPDATE t SET n = 0 WHERE n < 0 AND id > 0", "UPDATE t SET n = NULL WHERE id > -1 AND n < 5"},
+		{"UPDATE t SET n = 8 WHERE id = 1 AND n > 0"},
+		{"UPDATE t SET id = 8 WHERE id = 1 AND n > 0"},
+		{"UPDATE updated_orders SET a = 1"},
+		{"UPDATE modified_items SET a = 1"},
+		{"UPDATE t SET a = 1 WHERE updated_at = 1"},
+		{"UPDATE t SET a = 1 WHERE modified_at = 1"},
+		{"UPDATE t SET a = (SELECT c FROM u WHERE d), b = 1", "UPDATE t SET b = 1, a = (SELECT c FROM u WHERE d)"},
+		{"UPDATE t SET a = CASE WHEN b THEN -1 END, c = 1", "UPDATE t SET c = 2, a = CASE WHEN b THEN 1 WHEN b THEN 2 END"},
+		{"SELECT U0.a AS col1 FROM t U0 ORDER BY col1", "SELECT V7.a AS col2 FROM t V7 ORDER BY col2"},
+		{"SELECT t.line1 FROM t"},
+		{"SELECT t.line2 FROM t"},
+		{"SELECT t1.a FROM t1"},
+		{"SELECT t2.a FROM t2"},
+		{`DECLARE "c_1" CURSOR FOR SELECT a FROM t`, `DECLARE "c_2" CURSOR FOR SELECT a FROM t`},
 		{"SELECT a FROM t1"},
 		{"SELECT a FROM t2"},
 		{"SAVEPOINT active_record_1", `SAVEPOINT "s1402_x2"`},
@@ -120,6 +138,42 @@ func TestShapes(t *testing.T) {
 			t.Errorf("%q must have one shape of their own", row)
 		}
 		seen[shape] = true
+	}
+}
+
+func TestEffects(t *testing.T) {
+	for want, queries := range map[string][]string{
+		"adds insert": {
+			"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING", "COPY t FROM STDIN",
+			"WITH a AS (SELECT 1) INSERT INTO t SELECT * FROM a", "BEGIN; INSERT INTO t VALUES (1); COMMIT",
+			"INSERT INTO t VALUES (1) ON CONFLICT (a) DO UPDATE SET n = excluded.n + t.n",
+			"INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE n = n + VALUES(n)",
+		},
+		"insert": {
+			"REPLACE INTO t VALUES (1)", "INSERT INTO t VALUES (1) ON CONFLICT (a) DO UPDATE SET n = excluded.n + 1",
+			"INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE n = VALUES(n) + 1",
+		},
+		"adds": {
+			"UPDATE t SET n=n-1", `UPDATE t SET a = 1, "n" = ("t"."n" + $1)`, "UPDATE t SET t.n = 1 + t.n",
+			"UPDATE t SET n = COALESCE(t.n, 0) + 1", "UPDATE t SET n = GREATEST(n - 1, 0)",
+			"UPDATE t SET n = CASE WHEN a = 1 THEN n + 2 ELSE n END",
+		},
+		"delete":             {"DELETE FROM t"},
+		"insert delete":      {"DELETE FROM t; INSERT INTO t VALUES (1)"},
+		"adds insert delete": {"DELETE FROM u; INSERT INTO t VALUES (1)"},
+		"": {
+			"UPDATE t SET n = 49 WHERE n + 1 > 0", "UPDATE t SET n = m + 1, m = n + 1", "UPDATE t SET n = -1",
+			"UPDATE t SET n = COALESCE(n, -1)", "UPDATE t SET a = insert(a, 1, 1, b)", "SET n = n + 1",
+			"EXPLAIN INSERT INTO t VALUES (1)", "COPY t TO STDOUT", "SELECT n + 1 FROM t FOR UPDATE",
+		},
+	} {
+		for _, sql := range queries {
+			s := of(sql, postgres)
+			if s.AddsUp != strings.Contains(want, "adds") || s.IsInsert != strings.Contains(want, "insert") ||
+				s.IsDelete != strings.Contains(want, "delete") {
+				t.Errorf("got %+v, want %q", s, want)
+			}
+		}
 	}
 }
 

@@ -20,6 +20,8 @@ type Statement struct {
 	// IsInsert and IsDelete are true only of SQL.
 	IsInsert bool `json:"is_insert,omitempty"`
 	IsDelete bool `json:"is_delete,omitempty"`
+	// Parts has an element for each statement of a query. Only the proxy has them.
+	Parts []Part `json:"-"`
 
 	// The other fields describe one execution, as it stood when the log was read. Only the log's copies have them.
 
@@ -37,11 +39,34 @@ type Statement struct {
 	IsUndone bool `json:"is_undone,omitempty"`
 }
 
+// A Part is one of the statements of a query, to each of which the server sends a result.
+type Part struct {
+	Action    Action
+	Savepoint string // a hash of its name
+	// IsIncidental says that the query adds up, but not in this part, which therefore counts neither for Rows nor IsUndone.
+	IsIncidental bool
+}
+
+// An Action is what a statement does to its transaction, as far as the server's status does not show it.
+type Action uint8
+
+// The actions.
+const (
+	NoAction Action = iota
+	Commit
+	CommitAndBegin // as BEGIN does in MySQL
+	Rollback
+	SetSavepoint
+	ReleaseSavepoint
+	RollbackToSavepoint
+)
+
 // Limits on the size of a Statement.
 const (
 	maxText  = 200 // bytes of Text
 	maxName  = 100 // bytes of a table's name or of a key
 	maxNames = 64
+	maxParts = 1024
 )
 
 // Unknown stands for a statement whose text is not known, such as one that was never prepared.

@@ -39,6 +39,7 @@ const (
 	myCloseStatement = 0x19
 	myFetch          = 0x1c
 	myBinlogDumpGTID = 0x1e
+	myReset          = 0x1f
 	myBulkExecute    = 0xfa // only MariaDB has it
 )
 

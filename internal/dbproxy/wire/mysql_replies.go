@@ -13,11 +13,16 @@ const (
 
 // The flags of a server's status.
 const (
+	myInTransaction      = 1 << 0
 	myMoreResults        = 1 << 3
 	myCursorExists       = 1 << 6
 	myNoBackslashEscapes = 1 << 9
 	myANSIQuotes         = 1 << 15 // only MariaDB has it
 )
+
+// rollsBack has the codes of the errors that undo a whole transaction: a row that has changed since the snapshot, too
+// many locks, and a deadlock. Others undo only their statement. An error has no status that would tell.
+var rollsBack = map[uint64]bool{1020: true, 1206: true, 1213: true}
 
 // myReplyHead is enough of a reply's packet for all the fields that are read.
 const myReplyHead = 24
@@ -55,14 +60,17 @@ func (m *mysql) relayReply() error {
 		return err
 	}
 	switch r := m.expected.pop(); r.kind {
+	case myReset:
+		m.open.end(false)
 	case myChangeUser:
+		m.open.end(false)
 		return m.relayAuthentication()
 	case myQuery, myExecute, myBulkExecute, myProcessInfo:
 		return m.relayResults(r.ticket)
 	case myPrepare:
 		return m.relayPrepared(r, p)
 	case myFieldList, myFetch:
-		_, err := m.relayList(m.has(myDeprecateEOF))
+		_, _, err := m.relayList(m.has(myDeprecateEOF))
 		return err
 	}
 	if p.is(myOK) {
@@ -103,29 +111,54 @@ func (m *mysql) relayResults(ticket *Ticket) error {
 			continue
 		}
 		m.answer(ticket)
+		first := fields{rest: p.head}
+		var rows int
 		switch {
 		case p.is(myError):
-			return passPacket(m.replies, p)
+			status, err = hasFailed, m.relayError(p)
 		case p.is(myOK):
+			first.skip(1)
+			rows = int(first.varying())
 			status = m.readStatus(p, true)
 			err = passPacket(m.replies, p)
 		default:
-			status, err = m.relayRows()
+			status, rows, err = m.relayRows(first)
 		}
 		if err != nil {
 			return err
+		}
+		if status == hasFailed {
+			m.open.fail(ticket)
+			return nil
+		}
+		m.open.succeed(ticket, ticket.nextPart(), rows)
+		if status&myInTransaction == 0 {
+			m.open.end(true)
 		}
 	}
 	return nil
 }
 
-// relayRows passes the number of columns, their definitions and the rows, and returns the status at their end.
-func (m *mysql) relayRows() (status uint32, err error) {
-	if m.has(myDeprecateEOF) { // nothing stands between the definitions and the rows
-		return m.relayList(true)
+func (m *mysql) relayError(p packet) error {
+	if f := (fields{rest: p.head[1:]}); rollsBack[f.fixed(2)] {
+		m.open.end(false)
 	}
-	if status, err = m.relayList(false); err != nil || status == hasFailed || status&myCursorExists != 0 {
-		return status, err
+	return passPacket(m.replies, p)
+}
+
+// relayRows passes the first packet, which has the number of columns, their definitions and the rows. It returns the
+// status at their end.
+func (m *mysql) relayRows(first fields) (status uint32, rows int, err error) {
+	definitions := int(first.varying())
+	if first.fixed(1) == 0 && !first.isBroken { // the client knows them already
+		definitions = 0
+	}
+	status, packets, err := m.relayList(m.has(myDeprecateEOF))
+	switch {
+	case err != nil || status == hasFailed || status&myCursorExists != 0:
+		return status, unknownRows, err
+	case m.has(myDeprecateEOF): // nothing stands between the definitions and the rows
+		return status, max(packets-1-definitions, unknownRows), nil
 	}
 	return m.relayList(false)
 }
@@ -133,21 +166,21 @@ func (m *mysql) relayRows() (status uint32, err error) {
 // hasFailed stands for the status of a list that ends with an error. It has none of the server's flags.
 const hasFailed = 1 << 16
 
-// relayList passes packets up to the one that ends a list, and returns its status.
-func (m *mysql) relayList(endsLikeOK bool) (status uint32, err error) {
-	for {
+// relayList passes packets up to the one that ends a list, and returns its status and the number of those before it.
+func (m *mysql) relayList(endsLikeOK bool) (status uint32, count int, err error) {
+	for ; ; count++ {
 		p, err := m.peekReply()
 		switch {
 		case err != nil:
-			return 0, err
+			return 0, 0, err
 		case p.is(myError):
-			return hasFailed, passPacket(m.replies, p)
+			return hasFailed, count, m.relayError(p)
 		case p.isEOF():
 			status = m.readStatus(p, endsLikeOK)
-			return status, passPacket(m.replies, p)
+			return status, count, passPacket(m.replies, p)
 		}
 		if err := passPacket(m.replies, p); err != nil {
-			return 0, err
+			return 0, 0, err
 		}
 	}
 }

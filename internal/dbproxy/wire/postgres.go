@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"strconv"
 	"sync/atomic"
 
 	"pinyon/internal/dbproxy/statement"
@@ -49,7 +50,8 @@ const (
 
 const (
 	pgHeader  = 5
-	pgMaxName = 63 // the server ignores the rest of a name
+	pgIdle    = "I" // the status outside a transaction
+	pgMaxName = 63  // the server ignores the rest of a name
 )
 
 type postgres struct {
@@ -63,6 +65,7 @@ type postgres struct {
 
 	// Of the goroutine for replies:
 	isSkipping  bool // an execution has failed, so the server ignores all requests up to the next Sync
+	hasFailed   bool // there has been an error since the server was last ready
 	isCopyingIn bool // the server has asked for the data of a COPY
 }
 
@@ -246,8 +249,13 @@ func (p *postgres) relayReplies() error {
 		case pgRow, pgCopyOut:
 			p.answer(p.current().ticket)
 		case pgComplete, pgEmptyQuery, pgSuspended, pgError:
+			p.noteResult(kind, length)
 			p.endExecution(kind == pgError)
 		case pgReady:
+			if status, _, _, _ := peekStrings(p.replies, length); string(status) == pgIdle {
+				p.open.end(!p.hasFailed)
+			}
+			p.hasFailed = false
 			p.endBatch()
 		}
 		if err := p.replies.pass(pgHeader + length); err != nil {
@@ -262,6 +270,26 @@ func (p *postgres) current() request {
 		p.expected.pop()
 	}
 	return p.expected.first()
+}
+
+// noteResult notes the outcome in the message that ends an Execute, or one statement of a Query.
+func (p *postgres) noteResult(kind byte, length int) {
+	ticket := p.current().ticket
+	if kind == pgError {
+		p.hasFailed = true
+		p.open.fail(ticket)
+		return
+	}
+	tag, _, _, _ := peekStrings(p.replies, length) // such as "INSERT 0 5"
+	rows, err := strconv.Atoi(string(tag[bytes.LastIndexByte(tag, ' ')+1:]))
+	if err != nil {
+		rows = unknownRows
+	}
+	part := ticket.nextPart()
+	if part.Action == statement.Commit && string(tag) == "ROLLBACK" { // an error has aborted the transaction
+		part.Action = statement.Rollback
+	}
+	p.open.succeed(ticket, part, rows)
 }
 
 // endExecution follows a message that ends an Execute, or one statement of a Query.

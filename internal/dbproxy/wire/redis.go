@@ -77,7 +77,7 @@ func (r *redis) relayCommand() error {
 	if err := r.readCommand(words, count); err != nil {
 		return err
 	}
-	return passValue(r.requests)
+	return passValue(r.requests, nil)
 }
 
 // inlineWords splits a command that was typed as one line. It stops at a quote, since the spaces after that may be
@@ -132,10 +132,12 @@ func (r *redis) setReplyMode(mode string) {
 
 func (r *redis) relayReplies() error {
 	for {
+		queued := r.open.steps
 		if err := r.readReply(); err != nil {
 			return err
 		}
-		if err := passValue(r.replies); err != nil {
+		// If commands are queued, an array is the reply to EXEC, with an element for each.
+		if err := passValue(r.replies, queued); err != nil {
 			return err
 		}
 	}
@@ -175,9 +177,34 @@ func (r *redis) readReply() error {
 	case redisMonitor:
 		r.isMonitor = kind == '+'
 	}
+	line, err := r.replies.peekLine(0)
+	if line != nil {
+		r.noteResult(answered.ticket, string(line[:min(len(line), len(redisQueued))]))
+	}
 	r.answer(answered.ticket)
-	return nil
+	return err
 }
+
+// redisQueued is the reply to a command between MULTI and EXEC.
+const redisQueued = "+QUEUED\r\n"
+
+// noteResult notes the outcome of a command, from the start of its reply.
+func (r *redis) noteResult(ticket *Ticket, start string) {
+	if isRedisError(start[0]) {
+		r.open.fail(ticket)
+		return
+	}
+	part := ticket.nextPart()
+	if part.Action == statement.Commit && (start[0] == '_' || start == "*-1\r\n") { // a watched key has changed
+		part.Action = statement.Rollback
+	}
+	r.open.succeed(ticket, part, unknownRows)
+	if start != redisQueued {
+		r.open.end(true)
+	}
+}
+
+func isRedisError(kind byte) bool { return kind == '-' || kind == '!' }
 
 // confirm follows the confirmation for one channel. An UNSUBSCRIBE without channels ends at its first confirmation,
 // and the others then match no request.
@@ -186,6 +213,7 @@ func (r *redis) confirm(kind byte) {
 	if oldest.kind != kind {
 		return
 	}
+	r.noteResult(oldest.ticket, "*")
 	r.answer(oldest.ticket)
 	r.confirmed++
 	if r.confirmed >= oldest.count {
@@ -251,8 +279,10 @@ func peekArray(s *stream, limit int) (words [][]byte, count int, err error) {
 	return words, count, nil
 }
 
-// passValue lets one value through, with all that is nested in it.
-func passValue(s *stream) error {
+// passValue lets one value through, with all that is nested in it. If it is an array whose last elements are the
+// replies to some steps, it notes which of those have failed.
+func passValue(s *stream, steps []step) error {
+	unanswered := len(steps)
 	for missing, isOutermost := 1, true; missing > 0; missing, isOutermost = missing-1, false {
 		line, err := s.peekLine(0)
 		if err != nil {
@@ -260,6 +290,10 @@ func passValue(s *stream) error {
 		}
 		if line == nil {
 			return errUnparsed
+		}
+		if !isOutermost && missing <= unanswered { // an element of the outermost array begins
+			unanswered = missing - 1
+			steps[len(steps)-missing].ticket.update(func(o *outcome) { o.hasFailed = o.hasFailed || isRedisError(line[0]) })
 		}
 		length := len(line)
 		if !strings.ContainsRune("+-:_,#(", rune(line[0])) { // those are only one line

@@ -34,6 +34,10 @@ type Ticket struct {
 	HoldsReply bool
 	// IsAnswered is set when the reply begins to arrive.
 	IsAnswered atomic.Bool
+
+	parts   []statement.Part // whose results have not come yet
+	mutex   sync.Mutex
+	outcome outcome
 }
 
 // A Protocol makes the parser for one connection.
@@ -65,6 +69,7 @@ type connection struct {
 	requests *stream
 	replies  *stream
 	expected queue
+	open     transaction
 	gone     chan struct{} // closed when either direction has ended
 }
 
@@ -116,7 +121,11 @@ func (c *connection) execute(s *statement.Statement) *Ticket {
 		return nil
 	}
 	ticket := c.watcher.Observe(s)
-	if ticket != nil && ticket.Pause != nil && !ticket.HoldsReply {
+	if ticket == nil {
+		return nil
+	}
+	ticket.parts = s.Parts
+	if ticket.Pause != nil && !ticket.HoldsReply {
 		c.requests.flush()
 		ticket.Pause(c.gone)
 	}
