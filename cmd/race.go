@@ -92,6 +92,8 @@ See docs/guides/finding-races.md.`,
 	fs.BoolVar(&f.Disposable, "disposable", false, target.DisposableHelp)
 	fs.IntVar(&f.Proxy, "proxy", 0,
 		"pause calls between their statements, through the pinyon proxy that has this port, and name the two that race")
+	fs.StringArrayVar(&f.IgnoredTables, "ignore-table", nil,
+		"with --proxy, accept changes that are made twice in this table, or key of Redis; repeatable")
 	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")
 	fs.IntVar(&f.Rounds, "rounds", harness.DefaultRaceRounds,
 		"make the calls of each pair at once so many times, and more often if they interfere or race; --proxy replaces half by pauses")
@@ -121,6 +123,8 @@ func (f *raceFlags) validate() error {
 		return cli.Usagef("--proxy must be a port of pinyon proxy, such as 6543")
 	case f.Proxy != 0 && f.URLs == nil:
 		return cli.Usagef("--proxy needs --url, since a service that Pinyon starts cannot reach the proxy from its private network")
+	case f.IgnoredTables != nil && f.Proxy == 0:
+		return cli.Usagef("--ignore-table needs --proxy, without which Pinyon sees no tables")
 	case f.Settle < 0 || f.Timeout < 0:
 		return cli.Usagef("--settle and --timeout must not be negative")
 	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.IsComplete(text) }):

@@ -248,6 +248,7 @@ faults-without-writes:
   test: harness TestStoredCaveatsCountWhateverTheirWords
 
 fields-ignored:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 file-reading:
@@ -843,10 +844,6 @@ rule-never-applies:
 run:
   script: run-advice
   asserts: notice +a run does not take --numeric
-
-server-errors:
-  status: 3
-  test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 sessions-split:
   status: 65

@@ -54,7 +54,8 @@ type RacePair struct {
 
 // RaceExample is a round that fits no serial order, beside a round of each of those.
 type RaceExample struct {
-	// Kind says what fits no order: the "state" that the reads show, the "outcomes" of the calls, or a "hang".
+	// Kind says what fits no order: the "state" that the reads show, the "outcomes" of the calls, a "hang", a change
+	// that was "repeated", or a server "error".
 	Kind string `json:"kind"`
 	// Offset is how long after A the call B was to start. It may be negative.
 	Offset time.Duration `json:"offset_ns"`
@@ -81,6 +82,8 @@ type RaceField struct {
 	Place  string   `json:"place"`         // the path with a name for each item, such as [title="v1"].count
 	Values []string `json:"values"`        // one for each of the Orders
 	Out    string   `json:"out,omitempty"` // an expression for the read that leaves the field out
+	// Table is set if the Values count the commits of a statement, which is then in Path. Read is "".
+	Table string `json:"table,omitempty"`
 }
 
 // Name returns the name of the pair, such as "close+remove".
@@ -238,8 +241,13 @@ func (p *RacePair) titles() []string {
 		return []string{"Calls that hang"}
 	case e.Kind == "outcomes":
 		return []string{"Calls that wrongly succeed or fail"}
-	case len(e.Fields) == 0:
+	case e.Kind == "repeated":
+		return []string{"Changes that are made twice"}
+	case e.Kind == "error":
+		return []string{"Calls that get server errors"}
+	case len(e.Fields) == 0 || e.Fields[0].Table != "":
 		return []string{"Wrong data"}
 	}
-	return phrase.Each(p.Example.Fields, func(f RaceField) string { return "Wrong data in " + f.Read + f.Path })
+	ofReads := algo.Filter(p.Example.Fields, func(f RaceField) bool { return f.Table == "" })
+	return phrase.Each(ofReads, func(f RaceField) string { return "Wrong data in " + f.Read + f.Path })
 }

@@ -69,6 +69,8 @@ func (p *RacePair) Headline() string {
 			"state":    "the data fit no serial order",
 			"outcomes": "the successes and failures fit no serial order",
 			"hang":     "a call got no reply",
+			"repeated": "a change was committed more often than in any serial order",
+			"error":    "a call got a server error that it gets in no serial order",
 		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"))
 	} else if p.Verdict == spec.Consistent {
 		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
@@ -125,9 +127,15 @@ func (e *RaceExample) Table() (rows [][]string) {
 	return rows
 }
 
-// Advice says how to leave out the first field, or is "".
+// Advice says how to accept the finding if it is harmless, or is "".
 func (e *RaceExample) Advice() string {
-	if len(e.Fields) == 0 || e.Fields[0].Out == "" {
+	switch {
+	case e.Kind == "error":
+		return "The service's log should say why, as with a deadlock. If it is meant to fail so, give that request a rule " +
+			"for the status, as in responses: {503: pending}"
+	case e.Kind == "repeated":
+		return "If that is harmless, add --ignore-table " + phrase.ShellWord(e.Fields[0].Table)
+	case len(e.Fields) == 0 || e.Fields[0].Out == "":
 		return ""
 	}
 	f := e.Fields[0]

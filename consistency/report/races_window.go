@@ -25,6 +25,25 @@ type RaceWindow struct {
 	AfterIndex  int `json:"after_index"`
 	BeforeIndex int `json:"before_index"`
 	PauseIndex  int `json:"pause_index"`
+	// Round has what the calls have sent in the round of the example. AfterNumber and BeforeNumber are the numbers of the
+	// window's ends there, or 0 if they were not sent.
+	Round        []RaceStep `json:"round,omitempty"`
+	AfterNumber  int        `json:"after_number,omitempty"`
+	BeforeNumber int        `json:"before_number,omitempty"`
+}
+
+// RaceStep is a statement of a round with a pause.
+type RaceStep struct {
+	RaceStatement
+	// Call is 0 for A, and 1 for B. Number counts the statements of that call, from 1.
+	Call   int `json:"call"`
+	Number int `json:"number"`
+	// Phase is "before", "during" or "after" the pause.
+	Phase string `json:"phase"`
+	// Result is such as "0 rows", "failed" or "1 row, rolled back". It is "" if the server has not said.
+	Result string `json:"result,omitempty"`
+	// IsExtra says that the call does not send the statement so often if it is made alone.
+	IsExtra bool `json:"extra,omitempty"`
 }
 
 // RaceStatement is a statement of SQL or a command of Redis.
@@ -44,7 +63,13 @@ func (w *RaceWindow) Lines() []string {
 		headline = fmt.Sprintf("A pause does harm (%s) even without %c, as when a job or a timeout overtakes %c, if it comes",
 			times, other, paused)
 	}
-	return []string{headline, fmt.Sprintf("  after  %c's %s", paused, w.After), fmt.Sprintf("  before %c's %s", paused, w.Before)}
+	end := func(word, text string, number int) string {
+		if number > 0 {
+			text += fmt.Sprintf("  (statement %d)", number)
+		}
+		return fmt.Sprintf("  %-6s %c's %s", word, paused, text)
+	}
+	return []string{headline, end("after", w.After, w.AfterNumber), end("before", w.Before, w.BeforeNumber)}
 }
 
 // describePauses says what the pauses have forced, or returns "" if there were none.

@@ -223,7 +223,7 @@ func (c *client) interpret(ctx context.Context, x *exchange) (_ adapter.Result, 
 		return adapter.Result{}, nil, err
 	}
 	if x.rule == nil && c.race != nil && x.step.suggestsSuccess(x.reply.status) {
-		x.rule = &rule{outcome: "ok"} // a search for races needs no responses
+		x.rule = &rule{outcome: "ok", inherited: true} // a search for races needs no responses
 	}
 	switch r := x.rule; {
 	case r == nil && x.step.followsByDefault(x.reply.status):

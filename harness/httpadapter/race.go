@@ -293,11 +293,21 @@ func (r *racer) performSetup(ctx context.Context, space *namespace, op *operatio
 
 // Play implements race.Service.
 func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
+	if r.rounds[p.Round] == nil {
+		if err := r.makeData(ctx, p.Round); err != nil {
+			return nil, err
+		}
+	}
+	return r.playCalls(ctx, p)
+}
+
+// makeData performs the setup of a round.
+func (r *racer) makeData(ctx context.Context, round int) error {
 	// All suffixes are equally long, so that no prefix begins with another.
-	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(p.Round), 36)))
-	r.rounds[p.Round] = space
+	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(round), 36)))
+	r.rounds[round] = space
 	spaces := []*namespace{space}
-	if p.Round == 0 {
+	if round == 0 {
 		r.first = space
 		r.twin = r.newRound("twin")
 		spaces = append(spaces, r.twin)
@@ -307,11 +317,14 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		r.noteReusedIDs(ctx, space) // half a setup can take an id too
 	}
 	if err != nil && !isHeldBack(r.clients[0].cause) {
-		return nil, race.SetupError(err.Error())
+		return race.SetupError(err.Error())
 	}
-	if err != nil {
-		return nil, err
-	}
+	return err
+}
+
+// playCalls makes the calls of a round whose setup has been performed.
+func (r *racer) playCalls(ctx context.Context, p race.Plan) ([]race.Reply, error) {
+	space := r.rounds[p.Round]
 	space.mayBeGone = len(p.Calls) > 0
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
@@ -323,9 +336,13 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		}
 	}
 	began := time.Now()
-	traces, err := r.makeCalls(ctx, p, call)
+	seen := &trace{}
+	err := r.makeCalls(ctx, p, seen, call)
+	if err == nil && r.proxy != nil && len(p.Calls) > 0 {
+		err = r.finishTrace(p, seen)
+	}
 	if err != nil {
-		return nil, err
+		return nil, proxyError(err)
 	}
 	var replies []race.Reply
 	for i, call := range p.Calls {
@@ -335,9 +352,13 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 			return nil, c.troubleWith(r.operations[call.Write], results[i])
 		}
 		reply := c.raceReply(results[i], began)
-		reply.Statements = c.withoutSecretKeys(traces[i].statements)
-		reply.LaterStatements = c.withoutSecretKeys(traces[i].laterStatements)
-		reply.PauseOutcome = traces[i].pauseOutcome
+		if r.proxy != nil {
+			seen.addTo(&reply, p, i)
+		}
+		if c.lastExchange().leadsToLogin() && reply.Error == "" {
+			reply.Error = fmt.Sprintf("status %d, which leads to a login. If that is a success, add responses: {%[1]d: ok}", reply.Status)
+			reply.IsRefusal = !c.hasWrittenEarlier()
+		}
 		// That is how the file of a key-value store says that a compare-and-set was refused.
 		if reply.Out != "" && reply.Value == false && !r.operations[call.Write].onlyReads() {
 			reply.Error = fmt.Sprintf("status %d, with the result false", reply.Status)
@@ -348,34 +369,44 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	return replies, nil
 }
 
-// makeCalls makes the calls of a round as it is planned, and returns what the proxy has seen of each.
-func (r *racer) makeCalls(ctx context.Context, p race.Plan, call func(int, race.Call)) (traces []trace, err error) {
-	traces = make([]trace, len(p.Calls))
+// makeCalls makes the calls of a round as it is planned. It notes in seen how far the proxy's log had come at each step,
+// and returns only the errors of the proxy.
+func (r *racer) makeCalls(ctx context.Context, p race.Plan, seen *trace, call func(int, race.Call)) (err error) {
 	if p.IsConcurrent { // a call that waits for the other's lock may take as long as both
 		defer func(usual time.Duration) { r.timeout = usual }(r.timeout)
 		r.timeout *= 2
 	}
 	if p.Pause != nil {
-		traces[p.Pause.Client].pauseOutcome, err = r.pauseCall(ctx, p, call)
-		return traces, err
+		return r.pauseCall(ctx, p, seen, call)
 	}
 	if p.IsConcurrent {
+		if r.proxy != nil {
+			err = r.beginLog(nil)
+		}
 		r.together(p, call)
-		return traces, nil
+		return err
+	}
+	if p.Job != nil {
+		// If the held statement is the call's own after all, or the job has a lock, the hold must end by itself.
+		release := time.AfterFunc(2*longestQuietWait+mostLooks*p.Job.Patience, func() { _ = r.proxy.Release() })
+		defer func() {
+			release.Stop()
+			err = cmp.Or(err, r.proxy.Release())
+		}()
 	}
 	for i, c := range p.Calls {
-		r.clients[1-c.Client].Close() // for the reason given in Play
+		r.clients[1-c.Client].Close() // for the reason given in playCalls
 		if r.proxy == nil {
 			call(i, c)
-		} else if traces[i], err = r.traceCall(p, i, call); err != nil {
-			return nil, err
+		} else if err := r.traceCall(ctx, p, i, seen, call); err != nil {
+			return err
 		}
 		// The status 202 says that a job will do the work. The jobs of two calls could race as well as the calls.
-		if i+1 < len(p.Calls) && r.clients[c.Client].lastExchange().status() == http.StatusAccepted {
+		if i+1 < len(p.Calls) && p.Job == nil && r.clients[c.Client].lastExchange().status() == http.StatusAccepted {
 			time.Sleep(p.Settle)
 		}
 	}
-	return traces, nil
+	return nil
 }
 
 // noteReusedIDs marks the earlier rounds that make the same request for their data as the new round space.

@@ -112,7 +112,9 @@ func TestRacesThatNoiseOrAnErrorMightHide(t *testing.T) {
 		"Unix time": {renew(time.Now, func(at time.Time) any { return at.UnixMilli() }),
 			[]string{"act+act: violation", `"(in 30 days)"   "(in 60 days)"`}},
 		"refused but charged": {failIfChanged(http.StatusConflict), []string{"act+act: violation", "409 (failed)"}},
-		"deadlock":            {failIfChanged(http.StatusInternalServerError), []string{"[server-errors]", `got 500 "changed meanwhile"`}},
+		"deadlock": {failIfChanged(http.StatusInternalServerError), []string{
+			"act+act: violation: a call got a server error", "== Calls that get server errors", "as with a deadlock",
+		}},
 		"jobs": {func(s *shop) func(object, http.ResponseWriter) (int, any) {
 			return func(cart object, _ http.ResponseWriter) (int, any) {
 				go func() {
@@ -273,7 +275,6 @@ func TestEachRemarkOfARaceAppears(t *testing.T) {
 		"data-left":      {lines: []string{"cleanup: {request: 'PATCH /carts/{$cart.id}'}"}, says: "the read cart still shows it"},
 		"ids-reused":     {prepare: func(s *shop) { s.reusesIDs = true }, says: "Let nobody else create data"},
 		"replies-differ": {prepare: acting(claim(tellWhetherWon)), says: "both callers are told that they won"},
-		"server-errors":  {prepare: acting(failIfChanged(http.StatusInternalServerError)), says: "A deadlock"},
 		"odd-replies":    {prepare: actOddly(1, http.StatusOK), says: "That may be noise"},
 		"new-errors":     {prepare: actOddly(2, http.StatusInternalServerError), says: "act got status 500"},
 		"pair-untested": {prepare: func(s *shop) {
@@ -286,15 +287,20 @@ func TestEachRemarkOfARaceAppears(t *testing.T) {
 			}
 		}, says: "a rate limit kept refusing calls"},
 		"fields-ignored": {prepare: func(s *shop) {
-			uses := 0
+			s.intercept = func(http.ResponseWriter, *http.Request) bool {
+				if cart := s.carts[s.lastCart]; s.lastCart > cartsOfOthers && cart != nil && cart["opened_at"] == nil {
+					cart["opened_at"] = 1000 * s.lastCart
+					cart["customer"] = s.lastCart
+				}
+				return false
+			}
 			s.act = func(cart object, _ http.ResponseWriter) (int, any) {
-				uses++
-				cart["uses"] = uses
-				cart["reference"] = fmt.Sprintf("ref-%06d", uses)
-				cart["ownerId"] = uses
+				balance, _ := cart["opened_at"].(int)
+				cart["opened_at"] = balance - 1
+				cart["done"] = true
 				return http.StatusOK, nil
 			}
-		}, says: "would go unseen: cart.uses\""},
+		}, says: "act changes what was ignored as noise (cart.opened_at)"},
 	} {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()
@@ -305,5 +311,39 @@ func TestEachRemarkOfARaceAppears(t *testing.T) {
 			_, shown := s.search(t, c.lines...)
 			expect(t, shown, `"`+code+`"`, c.says)
 		})
+	}
+}
+
+func TestAServerErrorThatTheFileExpectsIsNoRace(t *testing.T) {
+	s := newShop()
+	s.isRacy = true
+	s.act = failIfChanged(http.StatusServiceUnavailable)(s)
+	result, shown := s.search(t, "act: {request: 'POST /carts/{$cart.id}/act', responses: {503: pending}}")
+	if result == nil || result.Verdict() != spec.Consistent {
+		t.Error(shown)
+	}
+}
+
+func TestAWriteThatIsTurnedAwayHasFailed(t *testing.T) {
+	for _, c := range []struct {
+		after          int // so many carts
+		location, says string
+	}{
+		{0, "/users/sign_in?next=/carts", "the write act never succeeded: status 302, which leads to a login"},
+		{8, "/login", "both calls kept failing"},
+		{12, "/anmelden", "[effect-unseen]"},
+	} {
+		s := newShop()
+		act := s.act
+		s.act = func(cart object, w http.ResponseWriter) (int, any) {
+			w.Header().Set("Location", c.location)
+			if cart["id"].(int) <= cartsOfOthers+c.after {
+				w.Header().Set("Location", "/carts")
+				act(cart, w)
+			}
+			return http.StatusFound, nil
+		}
+		_, shown := s.search(t)
+		expect(t, shown, c.says)
 	}
 }

@@ -47,43 +47,92 @@ func (r *racer) connectToProxy(ctx context.Context, port int) (err error) {
 	return err
 }
 
-// A trace is what the proxy has seen of a call. Its fields are those of race.Reply.
+// A trace is what the proxy has seen of a round.
 type trace struct {
-	statements, laterStatements []dbproxy.Statement
-	pauseOutcome                race.PauseOutcome
+	race.Log
+	// spans has, for each serial call, the lengths of the log when it began and when it ended.
+	spans           [2]struct{ start, end int }
+	laterStatements []dbproxy.Statement
+	pauseOutcome    race.PauseOutcome
 }
 
-// traceCall makes the serial call with the given index.
-func (r *racer) traceCall(p race.Plan, index int, call func(int, race.Call)) (t trace, err error) {
-	// The second call follows at once, as it does without a proxy.
-	quiet := quietTime
-	if index > 0 {
-		quiet = 0
+// addTo completes the reply to the call with the given index.
+func (t *trace) addTo(reply *race.Reply, p race.Plan, index int) {
+	reply.Statements = t.Statements[t.spans[index].start:t.spans[index].end]
+	if index == 0 {
+		reply.Log = &t.Log
+		reply.LaterStatements = t.laterStatements
 	}
+	if p.Pause != nil && p.Pause.Client == index {
+		reply.PauseOutcome = t.pauseOutcome
+	}
+}
+
+// beginLog empties the proxy's log once the jobs of the setup are done, and arms the point unless it is nil.
+func (r *racer) beginLog(point *dbproxy.Point) error {
+	return r.proxy.Begin(quietTime, longestQuietWait, r.backgroundShapes, point)
+}
+
+func (r *racer) lengthOfLog() (int, error) {
+	log, err := r.proxy.Log(0, 0, nil)
+	return len(log), err
+}
+
+// traceCall makes the serial call with the given index. The second follows at once, as it does without a proxy.
+func (r *racer) traceCall(ctx context.Context, p race.Plan, index int, seen *trace, call func(int, race.Call)) (err error) {
 	c := r.clients[p.Calls[index].Client]
-	// The log begins only after the guard has read the target.
-	c.beforeSend = sync.OnceFunc(func() { err = r.proxy.Begin(quiet, longestQuietWait, r.backgroundShapes, nil) })
+	span := &seen.spans[index]
+	// The statements of the call begin only after the guard has read the target.
+	c.beforeSend = sync.OnceFunc(func() {
+		switch {
+		case index > 0:
+			span.start, err = r.lengthOfLog()
+		case p.Job != nil:
+			err = r.beginLog(&p.Job.Point)
+		default:
+			err = r.beginLog(nil)
+		}
+	})
 	call(index, p.Calls[index])
 	c.beforeSend = nil
 	if err == nil {
-		t.statements, err = r.proxy.Log(0, 0, nil)
+		span.end, err = r.lengthOfLog()
 	}
-	if err == nil && len(p.Calls) == 1 {
-		t.laterStatements, err = r.proxy.Log(quietTime, longestQuietWait, r.backgroundShapes)
-		t.laterStatements = t.laterStatements[min(len(t.statements), len(t.laterStatements)):]
+	if err == nil && index == 0 && p.Job != nil {
+		waiting, cancel := context.WithTimeout(ctx, longestQuietWait)
+		defer cancel()
+		_, err = r.proxy.AwaitHold(waiting)
 	}
-	return t, proxyError(err)
+	return err
+}
+
+// finishTrace gets the statements of a round whose calls have ended.
+func (r *racer) finishTrace(p race.Plan, seen *trace) error {
+	log, err := r.proxy.Log(0, 0, nil)
+	length := len(log)
+	// A service may reply before it commits. And what follows the only call of a round is the work of its job.
+	if err == nil && (len(p.Calls) == 1 || slices.ContainsFunc(log, func(s dbproxy.Statement) bool { return s.AddsUp && s.IsUndone })) {
+		log, err = r.proxy.Log(quietTime, longestQuietWait, r.backgroundShapes)
+	}
+	if err != nil {
+		return err
+	}
+	for _, call := range p.Calls {
+		r.clients[call.Client].hideSecretKeys(log)
+	}
+	seen.Statements = log[:length]
+	if len(p.Calls) == 1 {
+		seen.laterStatements = log[seen.spans[0].end:]
+	}
+	return nil
 }
 
 func proxyError(err error) error {
-	if err == nil {
-		return nil
-	}
 	return fmt.Errorf("the connection to the proxy has failed: %w", err)
 }
 
 // pauseCall makes the two calls of a round, the second during a pause of the first.
-func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.Call)) (pauseOutcome race.PauseOutcome, _ error) {
+func (r *racer) pauseCall(ctx context.Context, p race.Plan, seen *trace, call func(int, race.Call)) error {
 	pause := p.Pause
 	patience := min(pause.Patience, r.timeout/mostLooks)
 	// The pause must not count against the time limits of the calls, or it would make them hang.
@@ -102,9 +151,7 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 	r.closeConnections()
 	first := r.clients[pause.Client]
 	armed := make(chan error, 1)
-	first.beforeSend = sync.OnceFunc(func() {
-		armed <- r.proxy.Begin(quietTime, longestQuietWait, r.backgroundShapes, &pause.Point)
-	})
+	first.beforeSend = sync.OnceFunc(func() { armed <- r.beginLog(&pause.Point) })
 	paused := start(pause.Client)
 	var err error
 	isHeld := false
@@ -115,19 +162,25 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 		}
 	case <-paused.Done():
 	}
+	if isHeld {
+		seen.HeldAt, err = r.lengthOfLog()
+	}
 	var other context.Context
 	switch {
-	case !isHeld:
+	case !isHeld || err != nil:
 	case pause.IsAlone:
 		time.Sleep(mostLooks * patience)
-		pauseOutcome = race.Ended
+		seen.pauseOutcome = race.Ended
 	default:
 		other = start(1 - pause.Client)
-		pauseOutcome, err = r.awaitOtherCall(other, pause, patience)
+		seen.pauseOutcome, err = r.awaitOtherCall(other, pause, patience)
 	}
 	// If the call has replied all the same, the statement that was held is that of a background job.
 	if !isHeld || paused.Err() != nil {
-		pauseOutcome = race.Missed
+		seen.pauseOutcome = race.Missed
+	}
+	if isHeld && err == nil {
+		seen.ReleasedAt, err = r.lengthOfLog()
 	}
 	err = cmp.Or(err, r.proxy.Release())
 	<-paused.Done()
@@ -136,19 +189,16 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 		other = start(1 - pause.Client)
 	}
 	<-other.Done()
-	return pauseOutcome, proxyError(err)
+	return err
 }
 
 // waitsForLock reports whether a statement that has made no progress is waiting for a lock. Redis has none, so a command
 // there is only stuck behind the held one, on a connection that the calls share.
 func waitsForLock(s dbproxy.Statement) bool { return !s.IsAnswered && !s.IsRedis }
 
-// withoutSecretKeys hides the secrets in the statements of the client's latest call. The proxy keeps no values, but a key
+// hideSecretKeys hides the secrets in the statements of the client's latest call. The proxy keeps no values, but a key
 // in Redis may be one.
-func (c *client) withoutSecretKeys(statements []dbproxy.Statement) []dbproxy.Statement {
-	if statements == nil {
-		return nil
-	}
+func (c *client) hideSecretKeys(statements []dbproxy.Statement) {
 	_, hide := c.withoutSecrets(c.lastExchange())
 	for i, s := range statements {
 		text := hide(s.Text)
@@ -160,7 +210,6 @@ func (c *client) withoutSecretKeys(statements []dbproxy.Statement) []dbproxy.Sta
 		}
 		statements[i].Text = redact.Own(text)
 	}
-	return statements
 }
 
 // mostLooks limits a pause, in units of its patience.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/race"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 )
@@ -46,6 +48,7 @@ func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
 	}
 	reply.Status = last.reply.status
 	reply.IsRefusal = last.isRefused() && !c.hasWrittenEarlier()
+	reply.IsExpected = last.hasOwnRule()
 	if last.isThrottled() {
 		reply.RetryAfter = last.retryAfter()
 	}
@@ -125,6 +128,26 @@ func (x *exchange) isRefused() bool {
 		return x.rule.outcome == "fail" && !x.rule.inherited
 	}
 	return x.rule.outcome == "fail" && !race.IsTransient(status)
+}
+
+var (
+	// loginPath matches the path of a page at which a user logs in, and sessionPath that of a request which rightly leads
+	// there.
+	loginPath   = lazyregexp.New(`(?i)/((wp-)?log[-_]?(in|on)|sign[-_]?in|sso|auth(orize|enticate)?|sessions?/new)(\.\w+)?(/|$)`)
+	sessionPath = lazyregexp.New(`(?i)(log|sign)[-_]?(out|off|up)|session|password|register`)
+)
+
+// hasOwnRule reports whether the request itself says what the status of its reply means.
+func (x *exchange) hasOwnRule() bool { return x.rule != nil && !x.rule.inherited }
+
+// leadsToLogin reports whether a write without a rule for its status was redirected to a login, which has turned it away.
+func (x *exchange) leadsToLogin() bool {
+	if x.reply == nil || x.hasOwnRule() || x.step.onlyReads || x.status() != http.StatusFound && x.status() != http.StatusSeeOther {
+		return false
+	}
+	to, err := url.Parse(x.reply.header.Get("Location"))
+	from, _, _ := strings.Cut(x.request.target, "?")
+	return err == nil && loginPath().MatchString(to.Path) && !sessionPath().MatchString(from)
 }
 
 // hasWrittenEarlier reports whether the latest operation made a write before its last request.

@@ -96,8 +96,6 @@ var (
 		"In `pinyon race --proxy`, a call waited for the paused one outside the databases, which protects only one process.")
 	SmallerBatches = notice("smaller-batches", AnyVerdict, NoWindow,
 		"In `pinyon race`, rounds that had their data at once disturbed each other, so fewer were played at a time.")
-	FieldsIgnored = notice("fields-ignored", Passes, NoWindow,
-		"In `pinyon race`, some fields were ignored as noise, although they look like neither ids nor times.")
 )
 
 // Dispute says that the checker of the test that recorded the history has reached another verdict.

@@ -37,7 +37,7 @@ func ValidateAllowed(allowed []string) error {
 }
 
 // RetiredCodes are those of warnings that no check gives. Stored runs and cluster files may still allow them.
-var RetiredCodes = []string{"assumption-broken", "hints-ignored", "keys-checked-apart"}
+var RetiredCodes = []string{"assumption-broken", "hints-ignored", "keys-checked-apart", "server-errors"}
 
 // ValidateCode returns an error unless code is that of a warning.
 func ValidateCode(code string) error {

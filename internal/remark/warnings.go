@@ -183,8 +183,8 @@ var (
 		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
 	RepliesDiffer = unchecked("replies-differ", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the reads showed nothing wrong, but again and again the replies to two calls were those of no serial order.")
-	ServerErrors = unchecked("server-errors", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the reads showed nothing wrong, but again and again a call got a 5xx only when it overlapped another.")
+	FieldsIgnored = unchecked("fields-ignored", Passes, AnyWindow,
+		"In `pinyon race`, a write changes a field that is ignored as noise, so the races in that field were not tested.")
 )
 
 // The kind of a warning or a notice that has no code.

@@ -1,8 +1,10 @@
 package page
 
-// This file draws the statements of two racing calls in two lanes, in the order that the pause gave them.
+// This file draws the statements of two racing calls in two lanes, as they were sent in a round that raced.
 
 import (
+	"fmt"
+
 	"pinyon/consistency/report"
 	"pinyon/internal/phrase"
 )
@@ -11,40 +13,48 @@ import (
 type laneRow struct {
 	Call   int // whose lane it is in: 0 for A, and 1 for B
 	Text   string
+	Result string
 	Folded []string // statements that do not conflict; Text then counts them
 	Class  string   // "pause" for a mark, "end" for a statement at an end of the window, or ""
 }
 
 // lanesOf returns the rows for a window.
 func lanesOf(w *report.RaceWindow, l limits) (rows []laneRow) {
-	add := func(call, from, to int) {
-		for i := from; i < to; i++ {
-			s := w.Statements[call][i]
-			last := len(rows) - 1
-			switch {
-			case s.Conflicts && call == w.Call && (i == w.AfterIndex || i == w.BeforeIndex):
-				rows = append(rows, laneRow{Call: call, Text: l.Long(s.Text), Class: "end"})
-			case s.Conflicts:
-				rows = append(rows, laneRow{Call: call, Text: l.Long(s.Text)})
-			case i > from && rows[last].Folded != nil:
-				rows[last].Folded = append(rows[last].Folded, l.Long(s.Text))
-			default:
-				rows = append(rows, laneRow{Call: call, Folded: []string{l.Long(s.Text)}})
-			}
+	mark := func(text string) { rows = append(rows, laneRow{Call: w.Call, Text: text, Class: "pause"}) }
+	phase := "before"
+	advance := func(to string) {
+		if phase == "before" && to != phase {
+			mark("paused here")
+		}
+		if phase != "after" && to == "after" && w.OtherWaits {
+			mark("goes on, since the other call has to wait")
+		} else if phase != "after" && to == "after" {
+			mark("goes on")
+		}
+		phase = to
+	}
+	for _, s := range w.Round {
+		advance(s.Phase)
+		row := laneRow{Call: s.Call, Text: l.Long(fmt.Sprintf("%d. %s", s.Number, s.Text)), Result: s.Result}
+		if s.IsExtra {
+			row.Result = phrase.JoinNonEmpty("; ", row.Result, "not sent if the call is alone")
+		}
+		last := len(rows) - 1
+		switch {
+		case s.Call == w.Call && (s.Number == w.AfterNumber || s.Number == w.BeforeNumber):
+			row.Class = "end"
+			rows = append(rows, row)
+		case s.Conflicts || row.Result == "failed" || s.IsExtra:
+			rows = append(rows, row)
+		case last >= 0 && rows[last].Call == s.Call && rows[last].Folded != nil:
+			rows[last].Folded = append(rows[last].Folded, row.Text)
+		default:
+			rows = append(rows, laneRow{Call: s.Call, Folded: []string{row.Text}})
 		}
 	}
-	other := 1 - w.Call
-	add(w.Call, 0, w.PauseIndex+1)
-	rows = append(rows, laneRow{Call: w.Call, Text: "paused here", Class: "pause"})
-	if !w.HarmsAlone {
-		add(other, 0, len(w.Statements[other]))
+	if rows != nil {
+		advance("after")
 	}
-	end := laneRow{Call: w.Call, Text: "goes on", Class: "pause"}
-	if w.OtherWaits {
-		end.Text = "goes on once the other call has to wait, which then makes its remaining statements"
-	}
-	rows = append(rows, end)
-	add(w.Call, w.PauseIndex+1, len(w.Statements[w.Call]))
 	for i, row := range rows {
 		if row.Folded != nil {
 			rows[i].Text = phrase.Count(len(row.Folded), "other statement")

@@ -71,7 +71,7 @@ func WriteRaces(w io.Writer, r *report.Races) error {
 	limit := MaxSize + bytesPerPair*len(r.Pairs)
 	for _, p := range r.Pairs {
 		if p.Window != nil {
-			limit += bytesPerStatement * (len(p.Window.Statements[0]) + len(p.Window.Statements[1]))
+			limit += bytesPerStatement * len(p.Window.Round)
 		}
 	}
 	return renderWithin(limit, w, "races.html", func(l limits) (any, error) {

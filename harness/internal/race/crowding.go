@@ -149,7 +149,7 @@ func (pl *player) settleDoubt(ctx context.Context, d doubt) error {
 		return nil
 	}
 	together, err := pl.playCopies(ctx, d.round, pl.batchSize+fewestAffected-1)
-	if _, isOfSetup := errors.AsType[SetupError](err); isOfSetup && len(together) > 0 {
+	if isSetupError(err) && len(together) > 0 {
 		pl.lowerBatchSize(len(together), nil)
 		return errCrowded
 	} else if err != nil {
@@ -210,7 +210,7 @@ func (pl *player) playCopies(ctx context.Context, r *round, count int) (states [
 	defer pl.removeAll(ctx)
 	var copies []*round
 	for len(copies) < count {
-		one := &round{Plan: Plan{Calls: r.Calls, IsConcurrent: r.IsConcurrent}, pair: r.pair, isCopy: true}
+		one := &round{Plan: Plan{Calls: r.Calls, IsConcurrent: r.IsConcurrent, Job: r.Job}, pair: r.pair, isCopy: true}
 		if playErr = pl.play(ctx, one); playErr != nil {
 			break
 		}
@@ -256,6 +256,5 @@ func (pl *player) startOver() {
 	first := pl.serialRounds()[0]
 	pl.evidence, _ = newEvidence(pl.api, pl.Options) // it has accepted the same options before
 	pl.adopt(first)
-	pl.latest = nil
 	pl.begun = 0
 }

@@ -6,7 +6,7 @@
 //
 // A round makes fresh data, makes up to two calls, waits for delayed effects, reads the data and removes it. Its calls
 // are either serial or concurrent. Rounds are played one at a time, so that only the two calls can race, but in batches,
-// so that one wait serves many (rounds.go). Batches shrink if their rounds disturb each other (crowding.go).
+// so that one wait serves many (player.go). Batches shrink if their rounds disturb each other (crowding.go).
 // The [Service] does the HTTP, in the adapter's process.
 //
 // Whatever differs between two serial rounds with the same calls is noise (noise.go). Concurrent rounds never add to
@@ -18,6 +18,10 @@
 // held between two of its statements while the other runs. The judge and the noise are the same. traces.go finds the
 // gaps in which a pause matters, and pauses.go says which of them to play.
 //
-// Start with find.go. trial.go tries the file before the pairs, and cleanup.go checks that no test data stays.
-// results.go, example.go, differences.go, oddities.go and window.go make the report.
+// Three types share the work. The player (player.go) alone talks to the service, and adds what it sees to the evidence
+// (evidence.go). The scheduler and the reporter only read that evidence.
+//
+// Start with find.go. trial.go tries the file before the pairs, effects.go probes the writes after them, and
+// cleanup.go checks that no test data stays. additions.go counts the changes that the proxy has seen committed.
+// results.go, obstacles.go, example.go, differences.go, oddities.go, window.go and drawing.go make the report.
 package race

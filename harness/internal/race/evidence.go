@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/dbproxy"
 	"pinyon/internal/phrase"
 )
 
@@ -29,6 +30,16 @@ type evidence struct {
 	// traces has the trace of each operation (traces.go), and statements all that it has made in the trial. Both are nil
 	// without a proxy.
 	traces, statements map[string][]statement
+	// jobs has the first statement of the job that a write starts, if it starts one.
+	jobs map[string]dbproxy.Point
+	// additions has, by write, the statements whose commits are counted, and additionNoise the noise of those counts, with
+	// a field for each shape. See additions.go.
+	additions     map[string][]statement
+	additionNoise noise
+	// effects has, by write, what the probes at the end have found.
+	effects map[string]effect
+	// isDamaged says that the setup has stopped working.
+	isDamaged bool
 	// firstTimeout has, by write, the round in which it first got no reply.
 	firstTimeout map[string]*round
 }
@@ -92,7 +103,7 @@ func (e *evidence) orderKey(calls []Call) string {
 		if slices.Contains(e.api.Writes, Write{Name: c.Write, DependsOnClient: false}) {
 			c.Client = 0
 		}
-		return fmt.Sprintf("%q%d", c.Write, c.Client)
+		return fmt.Sprintf("%q%d%t", c.Write, c.Client, c.HasLateJob)
 	})
 }
 
@@ -114,7 +125,8 @@ func (e *evidence) addSerial(r *round) {
 			if learnRepetitions(e.repetitionsAcrossCalls(r), e.repetitionsAcrossCalls(other)) {
 				e.noiseVersion++
 			}
-			if e.learnNoise(r.state, other.state) && r.pair != nil {
+			hasNewCounts := e.learnAdditions(r, other)
+			if (e.learnNoise(r.state, other.state) || hasNewCounts) && r.pair != nil {
 				r.pair.hasNewNoise = true
 			}
 			break
@@ -162,6 +174,21 @@ func (e *evidence) noteSuspicions() {
 	}
 }
 
+// latestToRace returns the pair of the latest round that has raced, or nil.
+func (e *evidence) latestToRace() (latest *pair) {
+	last := -1
+	for _, p := range e.pairs {
+		s := e.standingOf(p)
+		for _, j := range slices.Concat(s.judgments, s.pausedJudgments()) {
+			if isRace(j) && j.Round > last {
+				last = j.Round
+				latest = p
+			}
+		}
+	}
+	return latest
+}
+
 // replyAlone returns the reply that a write got as the only call of a round.
 func (e *evidence) replyAlone(write string) *observation {
 	return e.serialRounds(Call{Write: write})[0].replies[0]
@@ -183,15 +210,19 @@ func (e *evidence) hasSucceeded(write string) bool {
 
 // showsEffect reports whether the reads have ever told a state after the write from the state before it.
 func (e *evidence) showsEffect(write string) bool {
-	return e.anySerial(func(r *round) bool {
-		if !r.endsWithSuccessOf(write) {
-			return false
-		}
-		before := e.serialRounds(r.Calls[:len(r.Calls)-1]...)
-		return before != nil && !slices.ContainsFunc(before, func(other *round) bool {
-			return slices.EqualFunc(r.state, other.state, e.areSame)
-		})
-	})
+	return e.anySerial(func(r *round) bool { return e.endsWithEffectOf(r, write) })
+}
+
+// endsWithEffectOf reports whether the last call of a serial round is of this write, and has changed the state.
+func (e *evidence) endsWithEffectOf(r *round, write string) bool {
+	if !r.endsWithSuccessOf(write) {
+		return false
+	}
+	before := e.serialRounds()
+	if len(r.Calls) == 2 {
+		before = e.serialRounds(Call{Write: r.Calls[0].Write, Client: r.Calls[0].Client})
+	}
+	return before != nil && !slices.ContainsFunc(before, func(other *round) bool { return slices.EqualFunc(r.state, other.state, e.areSame) })
 }
 
 // hasLostRead reports whether the read with this index has failed in a serial round as it never did in the trial, for

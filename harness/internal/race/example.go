@@ -14,8 +14,12 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// commonest returns the first of the races whose state is the most common.
+// commonest returns the first of the races whose state is the most common. Damage tells more than a server error,
+// unless it is so rare that it may be noise.
 func (rp reporter) commonest(races []judgment) judgment {
+	if damages := algo.Filter(races, isDamage); len(damages) >= min(fewestRaces, len(races)-len(damages)+1) {
+		races = damages
+	}
 	timesOf := func(j judgment) int {
 		return algo.Count(races, func(other judgment) bool { return slices.EqualFunc(j.state, other.state, rp.areSame) })
 	}
@@ -24,7 +28,9 @@ func (rp reporter) commonest(races []judgment) judgment {
 
 // example sets a concurrent round beside one round of each serial order.
 func (rp reporter) example(j judgment) *report.RaceExample {
-	kinds := map[finding]string{hang: "hang", wrongState: "state", wrongOutcomes: "outcomes"}
+	kinds := map[finding]string{
+		hang: "hang", wrongState: "state", wrongOutcomes: "outcomes", repeatedChange: "repeated", serverError: "error",
+	}
 	e := &report.RaceExample{Kind: kinds[j.finding], Offset: j.Offset, Orders: []string{"at once"}}
 	for client, reply := range j.replies {
 		e.Calls[client] = report.RaceCall{Requests: reply.Requests, Error: reply.Error, Outcomes: []string{outcomeOf(reply)}}
@@ -33,7 +39,8 @@ func (rp reporter) example(j judgment) *report.RaceExample {
 	var orders [][]Call
 	for _, order := range rp.distinct(j.orders) {
 		serial := rp.typicalRound(order)
-		if serial == nil {
+		isKnown := func(r *round) bool { return slices.EqualFunc(r.state, serial.state, rp.areSame) }
+		if serial == nil || serial.Job != nil && slices.ContainsFunc(rounds[1:], isKnown) {
 			continue
 		}
 		rounds = append(rounds, serial)
@@ -47,7 +54,15 @@ func (rp reporter) example(j judgment) *report.RaceExample {
 			e.Calls[client].Outcomes = append(e.Calls[client].Outcomes, outcome)
 		}
 	}
-	for _, d := range tellingDifferences(rounds) {
+	for _, s := range rp.repeatedIn(j) {
+		times := algo.Map(rounds, func(r *round) string { return phrase.Count(r.additions[s.Shape], "time") })
+		e.Fields = append(e.Fields, report.RaceField{Path: s.Text, Place: "committed " + phrase.Clip(s.Text, 70), Values: times, Table: tableOf(s)})
+	}
+	var telling []difference
+	if j.finding <= wrongOutcomes { // otherwise the state is that of some order
+		telling = tellingDifferences(rounds)
+	}
+	for i, d := range telling {
 		field := report.RaceField{
 			Read: rp.api.Reads[d.read], Status: j.state[d.read].Status, Path: d.path, Place: d.place,
 			Values: d.texts(),
@@ -55,7 +70,7 @@ func (rp reporter) example(j judgment) *report.RaceExample {
 		if j.finding == wrongState {
 			field.Out = outWithout(j.state[d.read], d.path)
 		}
-		e.Fields = append(e.Fields, field)
+		e.Fields = slices.Insert(e.Fields, i, field) // what the reads show comes first
 	}
 	for client, own := range j.replies {
 		if j.finding != hang {
@@ -135,6 +150,9 @@ func nameOfOrder(order []Call) string {
 	letters := phrase.Each(order, func(c Call) string { return string(rune('A' + c.Client)) })
 	if len(order) == 1 {
 		return "only " + letters[0]
+	}
+	if len(order) == 2 && order[0].HasLateJob {
+		letters = append(letters, letters[0]+"'s job")
 	}
 	return cmp.Or(strings.Join(letters, ", then "), "neither")
 }

@@ -45,6 +45,16 @@ func (api API) nameOf(f field) string {
 	return api.Reads[f.read] + f.path
 }
 
+// ignoredFields lists what is left out of the reads.
+func (e *evidence) ignoredFields() (fields []field) {
+	for from, n := range e.noise {
+		if read := slices.Index(e.api.Reads, from.operation); read >= 0 {
+			n.visitIgnored(field{read: read}, func(f field, _ *noise) { fields = append(fields, f) })
+		}
+	}
+	return sortedFields(fields)
+}
+
 // visitIgnored calls visit for each field at or below f that n leaves out.
 func (n *noise) visitIgnored(f field, visit func(field, *noise)) {
 	switch {

@@ -27,6 +27,8 @@ type Options struct {
 	// Proxy is a port of a running "pinyon proxy", through which the service reaches its databases, or 0. With it, each
 	// call is also paused between its statements, while the other call is made.
 	Proxy int
+	// IgnoredTables names the tables, and the keys in Redis, whose changes may be made twice.
+	IgnoredTables []string
 	// Progress, if set, is called with a line for the user before each round, and while a rate limit is awaited.
 	Progress func(text string)
 	// Warn, if set, is called before the first pair with each warning that the search may harm the service, leave data
@@ -54,8 +56,13 @@ func Find(ctx context.Context, service Service, o Options) (*report.Races, error
 	if err := pl.tryCleanup(ctx); err != nil {
 		return nil, pl.failureOfTrial(ctx, err)
 	}
+	var beforeQuota *evidence // what was known when a setup failed among many rounds
 	for {
 		err := pl.trial(ctx)
+		if isSetupError(err) && beforeQuota != nil { // it fails by itself too, so there is no quota
+			pl.evidence = beforeQuota
+			return pl.results(ctx, err), nil
+		}
 		if err != nil && !errors.Is(err, errCrowded) {
 			return nil, pl.failureOfTrial(ctx, err)
 		}
@@ -63,25 +70,57 @@ func Find(ctx context.Context, service Service, o Options) (*report.Races, error
 			pl.warnEarly()
 			err = pl.playPairs(ctx)
 		}
+		if err == nil {
+			err = pl.probeWrites(ctx)
+		}
 		if !errors.Is(err, errCrowded) {
-			return pl.results(err), nil
+			return pl.results(ctx, err), nil
+		}
+		beforeQuota = nil
+		if pl.crowded == nil && pl.weighsChance {
+			beforeQuota = pl.evidence
 		}
 		pl.startOver()
 	}
+}
+
+func isSetupError(err error) bool {
+	_, is := errors.AsType[SetupError](err)
+	return is
 }
 
 func (pl *player) scheduler() scheduler { return scheduler{pl.evidence, pl.Rounds} }
 func (pl *player) reporter() reporter   { return reporter{pl.scheduler()} }
 
 // results returns the report. stopped is why the search ended early, or nil.
-func (pl *player) results(stopped error) *report.Races {
+func (pl *player) results(ctx context.Context, stopped error) *report.Races {
+	pl.isDamaged = isSetupError(stopped)
 	r := pl.reporter().results()
 	if stopped != nil {
-		r.Stopped = stopped.Error()
+		r.Stopped = pl.whyStopped(ctx, stopped)
 	}
-	remark.SmallerBatches.Note(r, pl.describeCrowding())
+	if !pl.isDamaged {
+		remark.SmallerBatches.Note(r, pl.describeCrowding())
+	}
 	r.AddRemarks(pl.warningsOfHarm()...)
 	return r
+}
+
+// whyStopped words the error that has ended the search.
+func (pl *player) whyStopped(ctx context.Context, err error) string {
+	switch {
+	case ctx.Err() != nil:
+		return "it was interrupted"
+	case pl.latest == nil:
+		return err.Error()
+	case !pl.isDamaged:
+		return fmt.Sprintf("after a round of %s: %v", pl.latest.name(), err)
+	}
+	text := "the setup has failed ever since a round of " + pl.latest.name()
+	if racing := pl.latestToRace(); racing != nil {
+		text += ", so the race in " + racing.name() + " may have damaged the service"
+	}
+	return fmt.Sprintf("%s: %v", text, err)
 }
 
 func (pl *player) failureOfTrial(ctx context.Context, err error) error {
@@ -119,10 +158,5 @@ func (pl *player) playPairs(ctx context.Context) (err error) {
 		err = pl.playBatch(ctx, batch)
 	}
 	pl.weighsChance = true // also if the search has stopped early
-	if err != nil && ctx.Err() != nil {
-		return errors.New("it was interrupted")
-	} else if err != nil && pl.latest != nil {
-		return fmt.Errorf("after a round of %s: %w", pl.latest.name(), err)
-	}
 	return err
 }

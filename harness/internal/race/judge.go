@@ -4,6 +4,7 @@ package race
 
 import (
 	"maps"
+	"net/http"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -13,16 +14,18 @@ import (
 type finding int
 
 const (
-	hang          finding = iota // a call that got no reply
-	wrongState                   // what the reads show
-	wrongOutcomes                // that state, together with which of the calls succeeded
-	newError                     // an error, although the state is right
-	otherReplies                 // the contents of the two replies
+	hang           finding = iota // a call that got no reply
+	wrongState                    // what the reads show
+	wrongOutcomes                 // that state, together with which of the calls succeeded
+	repeatedChange                // a change that the proxy has seen committed so often
+	serverError                   // a 5xx or a broken connection, although the state is right
+	newError                      // any other error, although the state is right
+	otherReplies                  // the contents of the two replies
 	nothing
 )
 
 // isRace reports whether the finding can be a violation.
-func (f finding) isRace() bool { return f <= wrongOutcomes }
+func (f finding) isRace() bool { return f <= serverError }
 
 // judgment is the finding of a concurrent round, and what it was compared with.
 type judgment struct {
@@ -44,6 +47,8 @@ func (e *evidence) judge(r *round) judgment {
 		j.finding = hang
 		return j
 	}
+	// A pause delays the call's job too, which without one may always come before the other call.
+	j.orders = e.withLateJobs(j.orders)
 	for client, reply := range r.replies {
 		j.isUnusual[client] = reply.mayBeTransient() || !reply.succeeded() && e.serialShare(r, client) <= 0.5
 		if j.isUnusual[client] {
@@ -60,7 +65,26 @@ func (e *evidence) judge(r *round) judgment {
 			}
 		}
 	}
+	if !isRace(j) && e.repeatedIn(j) != nil {
+		j.finding = repeatedChange
+	} else if j.finding == newError && e.newErrorIn(j, isServerError) >= 0 {
+		j.finding = serverError
+	}
 	return j
+}
+
+// newErrorIn returns the client whose call in j failed as it did in neither order, or -1.
+func (e *evidence) newErrorIn(j judgment, matches func(*observation) bool) int {
+	for client, reply := range j.replies {
+		if j.isUnusual[client] && matches(reply) && e.serialShare(j.round, client) == 0 {
+			return client
+		}
+	}
+	return -1
+}
+
+func isServerError(reply *observation) bool {
+	return !reply.IsExpected && (reply.Status == 0 || reply.Status >= http.StatusInternalServerError)
 }
 
 // compare returns what the round of j has, and one serial round lacks.
@@ -93,7 +117,11 @@ func (e *evidence) serialShare(r *round, client int) (share float64) {
 	for _, order := range bothOrders(r.Calls) {
 		at := slices.Index(order, r.Calls[client])
 		rounds := e.serialRounds(order...)
-		same := algo.Count(rounds, func(serial *round) bool { return e.areSame(r.replies[client], serial.replies[at]) })
+		same := algo.Count(rounds, func(serial *round) bool {
+			// The noise of an error that may be chance is never learned, so only its status can be compared.
+			own := r.replies[client]
+			return e.areSame(own, serial.replies[at]) || own.mayBeTransient() && haveSameSource(own, serial.replies[at])
+		})
 		share = max(share, float64(same)/float64(max(len(rounds), 1)))
 	}
 	return share

@@ -124,7 +124,8 @@ func run(calls [2]handler, first int, collide bool) (o outcome) {
 func (s *generated) races(names [2]string) bool {
 	calls := [2]handler{s.handlers[names[0]], s.handlers[names[1]]}
 	atOnce := run(calls, 0, true)
-	return calls[0].protection == "none" && calls[1].protection == "none" &&
+	failsLate := calls[0].protection == "fail late" || calls[1].protection == "fail late"
+	return failsLate || calls[0].protection == "none" && calls[1].protection == "none" &&
 		atOnce != run(calls, 0, false) && atOnce != run(calls, 1, false)
 }
 
@@ -132,7 +133,9 @@ func (s *generated) Describe(context.Context, Settings) (API, error) { return s.
 
 func (s *generated) Play(_ context.Context, p Plan) (replies []Reply, _ error) {
 	s.clock++
-	s.born[p.Round] = s.clock
+	if s.data[p.Round] == nil {
+		s.born[p.Round] = s.clock
+	}
 	var o outcome
 	s.data[p.Round] = &o.data
 	if p.IsConcurrent {
@@ -161,8 +164,14 @@ func (s *generated) Read(_ context.Context, round int) ([]Reply, error) {
 		return []Reply{{}}, nil
 	}
 	s.clock += 2
-	stored := rand.New(rand.NewPCG(s.seed, uint64(round)))
+	// Each object has numbers of its own, so that a write which adds one changes no other.
+	objects := [3]uint64{}
+	nextStored := func(place int) *rand.Rand {
+		objects[place]++
+		return rand.New(rand.NewPCG(s.seed, uint64(round)<<16|uint64(place)<<8|objects[place]))
+	}
 	noisy := func(place int, object map[string]any) any {
+		stored := nextStored(place)
 		for _, add := range s.noise[place] {
 			add(s, stored, round, object)
 		}
@@ -176,7 +185,7 @@ func (s *generated) Read(_ context.Context, round int) ([]Reply, error) {
 	s.random.Shuffle(len(items), func(i, j int) { items[i], items[j] = items[j], items[i] })
 	byID := map[string]any{}
 	for range data[3] {
-		byID[fmt.Sprint(stored.Int())] = noisy(2, map[string]any{"seat": "a1"})
+		byID[fmt.Sprint(nextStored(2).Int())] = noisy(2, map[string]any{"seat": "a1"})
 	}
 	return []Reply{{Status: 200, Value: noisy(0, map[string]any{"total": data[0], "items": items, "seats": byID})}}, nil
 }
@@ -191,9 +200,9 @@ func (s *generated) Release(context.Context, int) error { return nil }
 func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 	var planted, correct, undecided, shrunk int
 	for seed := range uint64(effort.Cases(30, 3000)) {
-		protections := []string{"lock", "refuse", "fail late"}
+		protections := []string{"lock", "refuse"}
 		if seed%2 == 0 {
-			protections = append(protections, "none", "none", "none", "none")
+			protections = append(protections, "fail late", "none", "none", "none", "none")
 		}
 		s := generate(seed, protections...)
 		result, err := Find(t.Context(), s, Options{Rounds: 8})
@@ -204,11 +213,7 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 			shrunk++
 		}
 		for _, w := range result.Warnings() {
-			failsLate := func(name string) bool { return s.handlers[name].protection == "fail late" }
-			pair, _, _ := strings.Cut(w.Text, ":")
-			if w.Code != "server-errors" || !slices.ContainsFunc(strings.Split(pair, "+"), failsLate) {
-				t.Errorf("seed %d: %s", seed, w.Text)
-			}
+			t.Errorf("seed %d: %s", seed, w.Text)
 		}
 		for _, p := range result.Pairs {
 			races := s.races(p.Operations)
@@ -237,7 +242,7 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 
 func TestARefusedCallMustHaveHadNoEffect(t *testing.T) {
 	for protection, want := range map[string]spec.Kind{
-		"refuse": spec.Consistent, "fail late": spec.Consistent, "refuse late": spec.Violation,
+		"refuse": spec.Consistent, "fail late": spec.Violation, "refuse late": spec.Violation,
 	} {
 		s := generate(1, protection)
 		s.handlers["w0"] = handler{target: 0, guard: 1, limit: 1, protection: protection}
@@ -384,7 +389,7 @@ func TestRepliesAreComparedWithTheNearestOrderOfOneWrite(t *testing.T) {
 // Waits take no real time in a bubble.
 func TestABatchCostsOneWait(t *testing.T) {
 	// Each of the six pairs takes ten rounds, so two fit into a batch, and a third would be split.
-	const waitsOfTrial, batches = 2, 3
+	const waitsOfTrial, batches, waitsOfProbe = 2, 3, 2
 	s := generate(1, "lock")
 	s.noise = [3][]noiseMaker{}
 	s.api.Writes = nil
@@ -399,26 +404,31 @@ func TestABatchCostsOneWait(t *testing.T) {
 		started := time.Now()
 		result, err := Find(t.Context(), s, Options{Rounds: 8, Only: pairs[1:], Settle: time.Second})
 		waits := time.Since(started) / time.Second
-		if err != nil || result.Verdict() != spec.Consistent || waits != waitsOfTrial+batches {
+		if err != nil || result.Verdict() != spec.Consistent || waits != waitsOfTrial+batches+waitsOfProbe {
 			t.Errorf("%d waits: %v", waits, err)
 		}
 	})
 }
 
-// flaky is a service that fails some calls by chance, before or after their effect, and more of those that overlap.
-type flaky struct{ *generated }
+// flaky is a service that fails some calls by chance, before or after their effect, and more of those that overlap if
+// its file says that it may.
+type flaky struct {
+	*generated
+	isExpected bool
+}
 
 func (s flaky) Play(ctx context.Context, p Plan) ([]Reply, error) {
 	replies, err := s.generated.Play(ctx, p)
 	data := s.data[p.Round]
 	*data = counters{}
 	for i, call := range p.Calls {
-		fails := s.random.IntN(10) == 0 || p.IsConcurrent && s.random.IntN(2) == 0
+		fails := s.random.IntN(10) == 0 || s.isExpected && p.IsConcurrent && s.random.IntN(2) == 0
 		if !fails || s.random.IntN(2) == 0 {
 			replies[i].Status = s.handlers[call.Write].apply(*data, data)
 		}
 		if fails {
 			replies[i].Status = 503
+			replies[i].IsExpected = s.isExpected
 		}
 		replies[i].Error = map[int]string{400: "refused", 503: "busy"}[replies[i].Status]
 		replies[i].IsRefusal = replies[i].Status == 400
@@ -428,7 +438,7 @@ func (s flaky) Play(ctx context.Context, p Plan) ([]Reply, error) {
 
 func TestChanceErrorsAreNeitherRacesNorNoise(t *testing.T) {
 	for seed := range uint64(effort.Cases(15, 1000)) {
-		result, err := Find(t.Context(), flaky{generate(seed, "lock")}, Options{Rounds: 8})
+		result, err := Find(t.Context(), flaky{generate(seed, "lock"), seed%2 == 0}, Options{Rounds: 8})
 		if err != nil || result.Verdict() != spec.Consistent || slices.Contains(result.Noise, "all.total") {
 			t.Errorf("seed %d: %v, %+v", seed, err, result)
 		}

@@ -1,11 +1,10 @@
 package race
 
-// This file reports the concurrent rounds that left the data right, but whose replies no serial round has. They are no
-// violations, since a reply may rightly show the other call's change already.
+// This file reports the concurrent rounds that left the data right, but whose replies no serial round has. Apart from
+// server errors, they are no violations, since a reply may rightly show the other call's change already.
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -14,20 +13,6 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
-
-// newErrorIn returns the client whose call in j failed as it did in neither order, or -1.
-func (e *evidence) newErrorIn(j judgment, matches func(*observation) bool) int {
-	for client, reply := range j.replies {
-		if j.finding == newError && j.isUnusual[client] && matches(reply) && e.serialShare(j.round, client) == 0 {
-			return client
-		}
-	}
-	return -1
-}
-
-func isServerError(reply *observation) bool {
-	return reply.Status == 0 || reply.Status >= http.StatusInternalServerError
-}
 
 // An oddity has the concurrent rounds of a pair that are odd in one way. All are timed, or all paused at one site.
 type oddity struct {
@@ -47,14 +32,18 @@ func (s standing) oddityOf(matches func(judgment) bool) oddity {
 	return best
 }
 
-// lackingForOddity is lackingRounds for an oddity.
-func (s standing) lackingForOddity(o oddity) int {
-	return s.lackingRounds(len(o.rounds), o.among, chanceOfWarning)
+// lackingFor is lackingRounds for an oddity.
+func (s standing) lackingFor(o oddity, limit float64) int {
+	return s.lackingRounds(len(o.rounds), o.among, limit)
 }
 
-// remarkOnOddities returns the warnings and the notices for a pair.
-func (rp reporter) remarkOnOddities(s standing) []spec.Remark {
-	var warnings, notices []spec.Remark
+// isBeyondChance reports whether an oddity has enough rounds, and the pair enough serial ones without it.
+func (s standing) isBeyondChance(o oddity, limit float64) bool {
+	return len(o.rounds) >= fewestRaces && s.lackingFor(o, limit) <= 0
+}
+
+// remarkOnOddities returns the warnings and the notices for a pair that has no finding, which they would only repeat.
+func (rp reporter) remarkOnOddities(s standing) (remarks spec.Remarks) {
 	all := slices.Concat(s.judgments, s.pausedJudgments())
 	inRounds := func(odd oddity) string {
 		where := ""
@@ -64,33 +53,23 @@ func (rp reporter) remarkOnOddities(s standing) []spec.Remark {
 		}
 		return fmt.Sprintf("%s: in %d of %s%s, the reads showed nothing wrong, but ", s.name(), len(odd.rounds), phrase.Count(odd.among, "round"), where)
 	}
-	// A pair that races gets no warning, which would only repeat its finding.
-	races := slices.ContainsFunc(all, isRace)
-	isWarning := func(odd oddity) bool {
-		return !races && len(odd.rounds) >= fewestRaces && s.lackingForOddity(odd) <= 0
-	}
-	if isWarning(s.otherReplies) {
-		warnings = append(warnings, remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
+	if s.isBeyondChance(s.otherReplies, chanceOfWarning) {
+		remarks.AddRemarks(remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
 			inRounds(s.otherReplies)+"the replies were those of neither order. That is a race if both callers are told "+
 				"that they won, or if it shows damage that no read does. It is harmless if a reply only shows the other "+
 				"call's change"+rp.replyLines(s.otherReplies.rounds[0])))
-	} else if len(s.otherReplies.rounds) > 0 && !races {
-		notices = remark.OddReplies.Notices(inRounds(s.otherReplies) + "the replies were those of neither order. " +
+	} else if len(s.otherReplies.rounds) > 0 {
+		remark.OddReplies.Note(&remarks, inRounds(s.otherReplies)+"the replies were those of neither order. "+
 			"That may be noise; raise --rounds to tell")
 	}
-	if isWarning(s.serverErrors) {
-		warnings = append(warnings, remark.ServerErrors.Warning("overlapping calls get server errors in "+s.name(),
-			inRounds(s.serverErrors)+"a call got a server error as it did in neither order. A deadlock or an unhandled "+
-				"conflict can cause that; the service's log should say which"+rp.replyLines(s.serverErrors.rounds[0])))
-	}
-	lacksWarning := func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }
-	if failed := algo.Filter(all, func(j judgment) bool { return rp.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
-		client := rp.newErrorIn(failed[0], lacksWarning)
-		notices = append(notices, remark.NewErrors.Notices(inRounds(oddity{rounds: failed, among: len(all)})+
+	failedClient := func(j judgment) int { return rp.newErrorIn(j, func(*observation) bool { return true }) }
+	if failed := algo.Filter(all, func(j judgment) bool { return failedClient(j) >= 0 }); len(failed) > 0 {
+		client := failedClient(failed[0])
+		remark.NewErrors.Note(&remarks, inRounds(oddity{rounds: failed, among: len(all)})+
 			"a call failed as it did in neither order; "+s.calls[client].Write+" got "+
-			phrase.Clip(failed[0].replies[client].Error, 160))...)
+			phrase.Clip(failed[0].replies[client].Error, 160))
 	}
-	return append(warnings, notices...)
+	return remarks
 }
 
 // replyLines sets the replies of a concurrent round beside those of each serial order. Each line begins with a line break.

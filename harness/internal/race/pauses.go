@@ -57,6 +57,11 @@ func (r *round) pauseOutcome() PauseOutcome { return r.replies[r.Pause.Client].P
 
 func isRace(j judgment) bool { return j.finding.isRace() }
 
+// isDamage reports whether a race has done more than make a call fail.
+func isDamage(j judgment) bool { return isRace(j) && j.finding != serverError }
+
+func (at *site) showsDamage() bool { return slices.ContainsFunc(at.rounds, isDamage) }
+
 func (at *site) races() []judgment { return algo.Filter(at.rounds, isRace) }
 
 // isIdleWait reports whether a round has tested nothing, because the other call never came to the databases.
@@ -102,6 +107,10 @@ func (s standing) suspectSite() (best *site) {
 		case races == 0:
 		case at.isExhausted() && !at.hasEnoughRaces():
 			givenUp++
+		case best != nil && at.showsDamage() != best.showsDamage():
+			if at.showsDamage() {
+				best = at
+			}
 		case best == nil || races > len(best.races()) || races == len(best.races()) && at.hasEnded() && !best.hasEnded():
 			best = at
 		}
@@ -140,21 +149,20 @@ func (sc scheduler) nextPausedRounds(s standing) (serial [][]Call, paused []*rou
 		return append(serial, s.moreSerialRounds(missing-len(serial))...), paused
 	}
 	for _, at := range s.sites {
-		if (at.isUsual || sc.rounds > DefaultRounds) && len(paused) < roundsPerBatch {
+		// A race that only timing has shown may lie between two reads.
+		if (at.isUsual || sc.rounds > DefaultRounds || len(s.races) > 0) && len(paused) < roundsPerBatch {
 			paused = append(paused, sc.roundsToTest(s, at, 1)...)
 		}
 	}
 	if serial != nil || paused != nil {
 		return serial, paused
 	}
-	for _, odd := range []oddity{s.otherReplies, s.serverErrors} {
-		switch {
-		case odd.site == nil:
-		case len(odd.rounds) >= fewestRaces:
-			serial = append(serial, s.moreSerialRounds(s.lackingForOddity(odd))...)
-		case odd.site.tested() < racesAtPause && !odd.site.isExhausted():
-			paused = append(paused, sc.roundsAt(s, odd.site, fewestRaces-len(odd.rounds))...)
-		}
+	switch odd := s.otherReplies; {
+	case odd.site == nil:
+	case len(odd.rounds) >= fewestRaces:
+		serial = s.moreSerialRounds(s.lackingFor(odd, chanceOfWarning))
+	case odd.site.tested() < racesAtPause && !odd.site.isExhausted():
+		paused = sc.roundsAt(s, odd.site, fewestRaces-len(odd.rounds))
 	}
 	return serial, paused
 }
@@ -190,7 +198,8 @@ func (sc scheduler) servesOneCallAtATime() bool {
 // windowAround returns the indexes of the first and the last of the adjacent sites that race, around a confirmed one.
 func (s standing) windowAround(confirmed *site) (first, last int) {
 	races := func(i int) bool {
-		return i >= 0 && i < len(s.sites) && s.sites[i].client == confirmed.client && len(s.sites[i].races()) > 0
+		return i >= 0 && i < len(s.sites) && s.sites[i].client == confirmed.client && len(s.sites[i].races()) > 0 &&
+			s.sites[i].showsDamage() == confirmed.showsDamage()
 	}
 	first = slices.Index(s.sites, confirmed)
 	last = first
@@ -237,8 +246,6 @@ func (at *site) harmsAlone() bool { return len(at.alone) >= 2 && algo.All(at.alo
 // roundsAt returns so many new rounds that pause at a site.
 func (sc scheduler) roundsAt(s standing, at *site, count int) (rounds []*round) {
 	other := s.calls[1-at.client].Write
-	// If the other call makes no statement for longer than all of it usually takes, it is waiting for the paused one.
-	patience := 50*time.Millisecond + sc.usualLength(other)
 	var otherShapes []string
 	for _, one := range sc.statements[other] {
 		if one.isOwn() {
@@ -247,12 +254,18 @@ func (sc scheduler) roundsAt(s standing, at *site, count int) (rounds []*round) 
 	}
 	for range count {
 		pause := &Pause{
-			Client: at.client, Point: pointOf(sc.traces[s.calls[at.client].Write], at.gap), Patience: patience,
+			Client: at.client, Point: pointOf(sc.traces[s.calls[at.client].Write], at.gap), Patience: sc.patienceWith(other),
 			OtherShapes: otherShapes,
 		}
 		rounds = append(rounds, &round{pair: s.pair, gap: at.gap, Plan: Plan{Calls: s.calls, IsConcurrent: true, Pause: pause}})
 	}
 	return rounds
+}
+
+// patienceWith returns how long a write may make no statement before it is taken to wait for what is paused. That is
+// longer than all of it usually takes.
+func (sc scheduler) patienceWith(write string) time.Duration {
+	return 50*time.Millisecond + sc.usualLength(write)
 }
 
 // reliesOnPauses reports whether a pair has gaps, and each that it usually tries has been tested or is still to come.

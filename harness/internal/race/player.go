@@ -2,7 +2,6 @@ package race
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -98,7 +97,7 @@ func (pl *player) playTogether(ctx context.Context, batch []*round, hasHung map[
 			continue
 		}
 		err := pl.play(ctx, r)
-		if _, isOfSetup := errors.AsType[SetupError](err); isOfSetup && made > 0 {
+		if isSetupError(err) && made > 0 {
 			pl.lowerBatchSize(made, nil)
 			left.unplayed = batch[i:]
 			break
@@ -177,6 +176,10 @@ func (pl *player) play(ctx context.Context, r *round) error {
 		r.replies = nil
 		var asked time.Duration // by a rate limit
 		for i, reply := range replies {
+			if reply.Log != nil {
+				r.keepLog(reply.Log)
+				reply.Log = nil
+			}
 			r.replies = append(r.replies, pl.observe(r.Calls[i].Write, reply, r.ended))
 			asked = max(asked, reply.RetryAfter)
 		}
@@ -184,8 +187,7 @@ func (pl *player) play(ctx context.Context, r *round) error {
 			pl.latest = r.pair
 		}
 		// In the trial, the likely cause of an error is a mistake in the file, unless the same setup has worked before.
-		_, isOfSetup := errors.AsType[SetupError](err)
-		isLast := try >= tries || r.pair == nil && err != nil && (!isOfSetup || r.Round == 0) || asked > LongestWait
+		isLast := try >= tries || r.pair == nil && err != nil && (!isSetupError(err) || r.Round == 0) || asked > LongestWait
 		if r.pair != nil && r.isThrottled() {
 			r.pair.throttledRounds++
 			if asked > LongestWait {

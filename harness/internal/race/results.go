@@ -30,19 +30,25 @@ func (rp reporter) results() *report.Races {
 			untested[why] = append(untested[why], p.name())
 		}
 		r.Pairs = append(r.Pairs, result)
-		r.AddRemarks(rp.remarkOnOddities(s)...)
+		if result.Example == nil {
+			r.AddRemarks(rp.remarkOnOddities(s)...)
+		}
 	}
 	delete(untested, noEffect) // the warnings about its writes say so
-	r.AddRemarks(slices.Concat(noticesOfWaits(r.Pairs), rp.warnings(unseen, untested), rp.warningsOfProxy())...)
+	r.AddRemarks(slices.Concat(noticesOfWaits(r.Pairs), rp.warnings(unseen, untested), rp.warningsOfEffects(),
+		rp.warningsOfProxy())...)
 	return r
 }
 
 // describeNoise lists what is left out of the reads.
-func (rp reporter) describeNoise() (lines []string) {
+func (rp reporter) describeNoise() []string {
 	notes := map[aspect]string{itsPresence: " (and whether it is there)", itsKeys: " (only the keys that are ids)"}
-	for from, n := range rp.noise {
-		if read := slices.Index(rp.api.Reads, from.operation); read >= 0 {
-			n.visitIgnored(field{read: read}, func(f field, _ *noise) { lines = append(lines, rp.api.nameOf(f)+notes[f.aspect]) })
+	lines := algo.Map(rp.ignoredFields(), func(f field) string { return rp.api.nameOf(f) + notes[f.aspect] })
+	for _, additions := range rp.additions {
+		for _, s := range additions {
+			if rp.countVaries(s.Shape) {
+				lines = append(lines, "the number of times that "+s.Text+" is committed")
+			}
 		}
 	}
 	return slices.Compact(algo.Sorted(lines))
@@ -95,23 +101,33 @@ func (rp reporter) resultOf(s standing) report.RacePair {
 	s.countPauses(&result)
 	// A race cannot be told from a serial order that was never played.
 	isJudged := rp.missingOrders(s) == nil
+	// A service that a race has damaged cannot play the rounds that would confirm that race, so those so far must do.
+	// That the setup has broken is a sign of its own, so a weaker test is enough.
+	hasLastingEvidence := rp.isDamaged && s.isBeyondChance(oddity{rounds: races, among: len(all)}, chanceOfWarning)
 	confirmed := s.confirmedSite()
+	if confirmed == nil && hasLastingEvidence {
+		confirmed = s.suspectSite()
+	}
 	if confirmed != nil {
 		races = confirmed.races()
 	}
-	if len(races) > 0 {
-		result.Example = rp.example(rp.commonest(races))
+	// One or two server errors may be a gateway's, and get only a notice.
+	isSuspect := len(races) >= fewestRaces || slices.ContainsFunc(races, isDamage)
+	var example judgment
+	if isSuspect {
+		example = rp.commonest(races)
+		result.Example = rp.example(example)
 	}
 	switch {
 	case isJudged && confirmed != nil:
 		result.Verdict = spec.Violation
-		result.Window = rp.window(s, confirmed)
-	case isJudged && s.isConfirmed(fewestRaces):
+		result.Window = rp.window(s, confirmed, example.round)
+	case isJudged && (s.isConfirmed(fewestRaces) || hasLastingEvidence):
 		result.Verdict = spec.Violation
 	case rp.nextRounds(s) != nil:
 		result.Verdict = spec.Unknown
 		result.Reason = "the search stopped before it had finished this pair"
-	case len(races) > 0:
+	case isSuspect:
 		result.Verdict = spec.Unknown
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
 	}

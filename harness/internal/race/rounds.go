@@ -16,6 +16,9 @@ type round struct {
 	hasHung bool           // a concurrent call has timed out, as that write never had in a serial round
 	replies []*observation // one for each call
 	state   []*observation // one for each read; nil until the data has been read
+	// additions counts the committed changes that add up, by shape. log is kept only if the round has a Pause.
+	additions map[string]int
+	log       *Log
 	// hasFailed says that its setup has failed, or that a call was held back.
 	hasFailed bool
 	// isCopy says that it only tests for crowding. Its second call then waits for no job, since that would ease a queue.

@@ -52,8 +52,8 @@ type standing struct {
 	judgments []judgment // of its concurrent rounds without a pause
 	races     []judgment
 	sites     []*site
-	// These are replies of neither order, and server errors that neither order has.
-	otherReplies, serverErrors oddity
+	// otherReplies has the rounds whose replies are those of neither order.
+	otherReplies oddity
 	// serialCount is the number of its rounds in either serial order. evidence is the result of serialEvidence.
 	serialCount, evidence int
 }
@@ -62,7 +62,6 @@ func (e *evidence) standingOf(p *pair) standing {
 	s := standing{pair: p, judgments: algo.Map(p.concurrent, e.judge), sites: e.sitesOf(p)}
 	s.races = algo.Filter(s.judgments, isRace)
 	s.otherReplies = s.oddityOf(func(j judgment) bool { return j.finding == otherReplies })
-	s.serverErrors = s.oddityOf(func(j judgment) bool { return e.newErrorIn(j, isServerError) >= 0 })
 	for _, order := range e.distinct(bothOrders(p.calls)) {
 		s.serialCount += len(e.serialRounds(order...))
 	}
@@ -123,13 +122,22 @@ func (sc scheduler) nextRounds(s standing) []*round {
 	var rounds []*round
 	for i := range max(len(serial), len(concurrent)) {
 		if i < len(serial) {
-			rounds = append(rounds, &round{pair: s.pair, Plan: Plan{Calls: serial[i]}})
+			rounds = append(rounds, sc.serialRound(s.pair, serial[i]))
 		}
 		if i < len(concurrent) {
 			rounds = append(rounds, concurrent[i])
 		}
 	}
 	return rounds
+}
+
+// serialRound returns a new round that makes the calls one after the other.
+func (sc scheduler) serialRound(p *pair, calls []Call) *round {
+	r := &round{pair: p, Plan: Plan{Calls: calls}}
+	if len(calls) == 2 && calls[0].HasLateJob {
+		r.Job = &Pause{Point: sc.jobs[calls[0].Write], Patience: sc.patienceWith(calls[0].Write) + sc.patienceWith(calls[1].Write)}
+	}
+	return r
 }
 
 // moreSerialRounds returns so many serial orders, or as many as fit into a batch. The two orders take turns.
@@ -158,16 +166,12 @@ func (sc scheduler) nextTimedRounds(s standing) (serial [][]Call, timed []*round
 		concurrent = min(usual-played, roundsPerBatch)
 	case serial != nil: // those rounds may clear the suspicion
 	case len(s.races) == 0:
-		missing := 0
-		for _, odd := range []oddity{s.otherReplies, s.serverErrors} {
-			if len(odd.rounds) >= fewestRaces {
-				missing = max(missing, s.lackingForOddity(odd))
-			} else if len(odd.rounds) > 0 && odd.site == nil {
-				suspects = odd.rounds
-				concurrent = min(usual+(sc.rounds+1)/2-played, roundsPerStep)
-			}
+		if odd := s.otherReplies; len(odd.rounds) >= fewestRaces {
+			serial = s.moreSerialRounds(s.lackingFor(odd, chanceOfWarning))
+		} else if len(odd.rounds) > 0 && odd.site == nil {
+			suspects = odd.rounds
+			concurrent = min(usual+(sc.rounds+1)/2-played, roundsPerStep)
 		}
-		serial = s.moreSerialRounds(missing)
 	default:
 		needed := enoughRaces
 		if s.races[0].finding == hang { // each costs a timeout
@@ -207,13 +211,17 @@ func (e *evidence) interferes(s standing) bool {
 }
 
 // missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is
-// needed once. After a race or an odd reply, it is needed twice, which shows its noise.
+// needed once. After a race or an odd reply, it is needed twice, which shows its noise. Pauses find so many races that
+// they get both rounds at once, since a race may leave the service unable to play the second.
 func (e *evidence) missingOrders(s standing) (missing [][]Call) {
-	missing = algo.Filter(bothOrders(s.calls), func(order []Call) bool { return len(e.serialRounds(order...)) == 0 })
-	for _, order := range e.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments())) {
-		for range 2 - len(e.serialRounds(order...)) {
-			missing = append(missing, order)
-		}
+	twice := e.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments()))
+	if s.sites != nil {
+		twice = e.distinct(slices.Concat(bothOrders(s.calls), twice))
+	} else if twice == nil {
+		return algo.Filter(bothOrders(s.calls), func(order []Call) bool { return len(e.serialRounds(order...)) == 0 })
+	}
+	for played := range 2 {
+		missing = append(missing, algo.Filter(twice, func(order []Call) bool { return len(e.serialRounds(order...)) <= played })...)
 	}
 	return missing
 }

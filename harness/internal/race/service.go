@@ -17,7 +17,7 @@ type Service interface {
 	// Describe lists the operations, and applies the settings to all later calls.
 	Describe(ctx context.Context, s Settings) (API, error)
 	// Play performs the setup of a round, and then its calls, whose replies it returns. The round must be removed even
-	// after an error.
+	// after an error. A round that has had no calls may be played again with some, and then keeps its data.
 	Play(ctx context.Context, p Plan) ([]Reply, error)
 	// Read performs all reads on the data of a round, or of Unmade. There are no replies if the service has since given
 	// one of the round's ids to a later round.
@@ -100,6 +100,8 @@ type Write struct {
 type Call struct {
 	Write  string
 	Client int // 0 or 1
+	// HasLateJob says that the job which the first of two serial calls starts is held until the second has ended.
+	HasLateJob bool
 }
 
 // Plan describes a round.
@@ -113,6 +115,15 @@ type Plan struct {
 	Settle time.Duration
 	// Pause, if set, replaces Offset.
 	Pause *Pause
+	// Job is set if the first call HasLateJob. Only its Point and its Patience count.
+	Job *Pause
+}
+
+// A Log is what the proxy has seen of a round, from its first request to its last reply.
+type Log struct {
+	Statements []dbproxy.Statement
+	// HeldAt and ReleasedAt are the numbers of statements that had come when a Pause began and ended.
+	HeldAt, ReleasedAt int
 }
 
 // Pause says that one of two concurrent calls is held at a statement, while the other is made.
@@ -160,6 +171,8 @@ type Reply struct {
 	TimedOut bool
 	// IsRefusal says that the service has declined the whole operation, which must then have had no effect.
 	IsRefusal bool
+	// IsExpected says that the request has a rule of its own for this status.
+	IsExpected bool
 	// RetryAfter is the wait that a rate limit asks for, or 0.
 	RetryAfter time.Duration
 	// Value is what is compared: the body or the value of the rule's out. Its numbers are of the type json.Number.
@@ -175,6 +188,8 @@ type Reply struct {
 	// also has those that followed. A paused call has a PauseOutcome.
 	Statements, LaterStatements []dbproxy.Statement
 	PauseOutcome                PauseOutcome
+	// Log is that of the whole round. Only the first call has it.
+	Log *Log
 
 	// These are for people.
 	Requests   []string // each on one line

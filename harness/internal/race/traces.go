@@ -44,8 +44,8 @@ func (s statement) ownChanges() []string {
 func readTwice(read string) []Call { return []Call{{Write: read}, {Write: read, Client: 1}} }
 
 // traceOperations works out the traces from the rounds of the trial. It then adds the pairs of the reads that store
-// something if pairsReads is set, and sets the gaps of all pairs.
-func (e *evidence) traceOperations(pairsReads bool) {
+// something, and sets the gaps of all pairs.
+func (e *evidence) traceOperations(o Options) {
 	e.traces = map[string][]statement{}
 	for _, write := range e.writes() {
 		e.traces[write] = e.commonStatements(e.serialRounds(Call{Write: write}), 0)
@@ -60,8 +60,10 @@ func (e *evidence) traceOperations(pairsReads bool) {
 		}
 	}
 	e.statements = map[string][]statement{}
-	for operation := range e.traces {
+	e.additions = map[string][]statement{}
+	for operation, trace := range e.traces {
 		e.statements[operation] = e.allStatementsOf(operation)
+		e.additions[operation] = additionsIn(trace, o.IgnoredTables)
 	}
 	for _, read := range e.api.Reads {
 		// A read that has filled a cache makes fewer statements the second time.
@@ -71,7 +73,7 @@ func (e *evidence) traceOperations(pairsReads bool) {
 			return s.isBackground || len(s.Changes) == 0 && slices.ContainsFunc(again, isAlike)
 		})
 		for _, write := range e.writes() {
-			if pairsReads && conflicting(storing, e.statements[write]) != nil {
+			if len(o.Only) == 0 && conflicting(storing, e.statements[write]) != nil {
 				e.pairs = append(e.pairs, &pair{calls: []Call{{Write: write}, {Write: read, Client: 1}}})
 			}
 		}
@@ -79,6 +81,50 @@ func (e *evidence) traceOperations(pairsReads bool) {
 	for _, p := range e.pairs {
 		p.gaps = e.gapsOf(p)
 	}
+}
+
+// findJobs sets jobs, from the rounds in which each write was made alone.
+func (e *evidence) findJobs() {
+	e.jobs = map[string]dbproxy.Point{}
+	for _, write := range e.writes() {
+		for _, r := range e.serialRounds(Call{Write: write}) {
+			if start, hasJob := e.startOfJob(r.replies[0]); hasJob {
+				e.jobs[write] = start
+			}
+		}
+	}
+}
+
+// withLateJobs returns the orders of two calls, followed by those in which the first starts a job that comes last.
+func (e *evidence) withLateJobs(orders [][]Call) [][]Call {
+	for _, order := range orders {
+		if _, hasJob := e.jobs[order[0].Write]; hasJob {
+			orders = append(orders, []Call{{Write: order[0].Write, Client: order[0].Client, HasLateJob: true}, order[1]})
+		}
+	}
+	return orders
+}
+
+// startOfJob returns the first statement of SQL of the job that a call has started. A hold in Redis could stop the queue.
+//
+// A job is known by the statements that follow the reply. But it may also overtake the reply, so the last statements
+// count too if they have another connection than the first. Should those be the call's own, holding them only delays it.
+func (e *evidence) startOfJob(reply *observation) (_ dbproxy.Point, hasJob bool) {
+	isOwnSQL := func(s dbproxy.Statement) bool { return !s.IsRedis && !slices.Contains(e.api.BackgroundShapes, s.Shape) }
+	early := algo.Filter(reply.Statements, isOwnSQL)
+	all := slices.Concat(early, algo.Filter(reply.LaterStatements, isOwnSQL))
+	start := len(early)
+	if start > 0 {
+		last := all[min(start, len(all)-1)].Connection
+		for last != all[0].Connection && all[start-1].Connection == last {
+			start--
+		}
+	}
+	if start == len(all) {
+		return dbproxy.Point{}, false
+	}
+	isAlike := func(s dbproxy.Statement) bool { return s.Shape == all[start].Shape }
+	return dbproxy.Point{Shape: all[start].Shape, Nth: algo.Count(all[:start], isAlike)}, true
 }
 
 // commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
@@ -227,8 +273,15 @@ func (e *evidence) gapsOf(p *pair) (gaps []gap) {
 // pointOf returns what the proxy is to hold for a pause in a gap of the trace.
 func pointOf(trace []statement, g gap) dbproxy.Point {
 	at := heldIn(trace, g)
+	point := pointAt(trace, at)
+	point.HoldsReply = at == g.after
+	return point
+}
+
+// pointAt returns the point before the statement with this index.
+func pointAt(trace []statement, at int) dbproxy.Point {
 	isAlike := func(s statement) bool { return s.Shape == trace[at].Shape }
-	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike), HoldsReply: at == g.after}
+	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike)}
 }
 
 // heldIn returns the index of the statement at which a gap has its pause. Of the statement that opens the gap, the reply

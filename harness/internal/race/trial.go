@@ -27,13 +27,12 @@ func (pl *player) trial(ctx context.Context) error {
 		changes := differences([]*round{pl.serialRounds(Call{Write: write})[0], pl.serialRounds()[0]})
 		pl.changedFields[write] = algo.Map(changes, func(d difference) field { return field{read: d.read, path: d.path} })
 	}
+	pl.findJobs()
 	// A write may need another before it, as reopening needs closing.
 	var afterOthers [][]Call
 	for _, write := range pl.writes() {
-		for _, other := range pl.writes() {
-			if !pl.hasSucceeded(write) && !pl.replyAlone(write).TimedOut {
-				afterOthers = append(afterOthers, []Call{{Write: other}, {Write: write, Client: 1}})
-			}
+		if !pl.hasSucceeded(write) && !pl.replyAlone(write).TimedOut {
+			afterOthers = append(afterOthers, pl.ordersAfterOthers(write)...)
 		}
 	}
 	if err := pl.playOrders(ctx, afterOthers); err != nil {
@@ -50,15 +49,20 @@ func (pl *player) trial(ctx context.Context) error {
 		failures = append(failures, ofReads...)
 	}
 	if failures == nil && pl.Proxy != 0 {
-		pl.traceOperations(len(pl.Only) == 0)
+		pl.traceOperations(pl.Options)
 	}
 	return errors.Join(failures...)
+}
+
+// ordersAfterOthers returns the orders in which a write follows each one.
+func (e *evidence) ordersAfterOthers(write string) [][]Call {
+	return e.withLateJobs(algo.Map(e.writes(), func(other string) []Call { return []Call{{Write: other}, {Write: write, Client: 1}} }))
 }
 
 // playOrders plays a serial round for each order.
 func (pl *player) playOrders(ctx context.Context, orders [][]Call) error {
 	for some := range slices.Chunk(orders, roundsPerBatch) {
-		batch := algo.Map(some, func(order []Call) *round { return &round{Plan: Plan{Calls: order}} })
+		batch := algo.Map(some, func(order []Call) *round { return pl.scheduler().serialRound(nil, order) })
 		if err := pl.playBatch(ctx, batch); err != nil {
 			return err
 		}

@@ -28,8 +28,8 @@ func (s standing) countPauses(result *report.RacePair) {
 	}
 }
 
-// window describes the confirmed race at a site.
-func (rp reporter) window(s standing, confirmed *site) *report.RaceWindow {
+// window describes the confirmed race at a site, of which r is an example.
+func (rp reporter) window(s standing, confirmed *site, r *round) *report.RaceWindow {
 	first, last := s.windowAround(confirmed)
 	paused := s.calls[confirmed.client].Write
 	trace := rp.traces[paused]
@@ -49,6 +49,9 @@ func (rp reporter) window(s standing, confirmed *site) *report.RaceWindow {
 			w.Statements[client] = append(w.Statements[client],
 				report.RaceStatement{Text: one.Text, Conflicts: slices.Contains(indexes, i)})
 		}
+	}
+	if r.log != nil {
+		rp.drawRound(w, r)
 	}
 	return w
 }

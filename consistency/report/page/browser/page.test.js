@@ -465,11 +465,11 @@ test("a race that a pause has shown is drawn in two lanes", async t => {
     assert.match(await text(page, ".window"), /B does harm.*\n +after +A's GET likes:\?.*\n +before A's SET likes:\?/);
     const rows = await page.$$eval(".lanes tbody tr", list => list.map(row => [...row.cells].map(cell => cell.innerText.trim().split(" likes")[0])));
     assert.deepEqual(rows, [
-      ["2 other statements", ""], ["GET", ""], ["paused here", ""],
-      ["", "2 other statements"], ["", "GET"], ["", "SET"], ["goes on", ""], ["SET", ""],
+      ["2 other statements", ""], ["3. GET", ""], ["paused here", ""],
+      ["", "2 other statements"], ["", "3. GET"], ["", "4. SET"], ["goes on", ""], ["4. SET", ""],
     ]);
     await page.locator(".lanes summary").first().click();
-    assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["GET settings", "GET <b>theme"]);
+    assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["1. GET settings", "2. GET <b>theme"]);
     assert.equal(await page.locator("script, main b").count(), 0, "a key brings no markup into the page");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);

@@ -23,7 +23,7 @@
   test: TestVerdictsBetweenPassAndViolation
 
 - rule: A pair whose calls never overlapped does not pass.
-  file: results.go
+  file: obstacles.go
   old: '!slices.ContainsFunc(concurrent, (*round).overlapped)'
   new: 'false'
   test: TestVerdictsBetweenPassAndViolation
@@ -82,7 +82,7 @@
 
 - rule: A write that the proxy does not see gets a warning.
   file: window.go
-  old: 'case !slices.ContainsFunc(t.traces[write], statement.isOwn):'
+  old: 'case !slices.ContainsFunc(rp.traces[write], statement.isOwn):'
   new: 'case false:'
   test: TestAProxyThatTestsNothingGivesAWarning
 
@@ -91,4 +91,23 @@
   old: 'if affected >= fewestAffected && '
   new: 'if false && '
   test: TestLimitsOfAServiceCauseNoAlarm
+  package: harness/httpadapter
+
+- rule: A change that is committed more often than in any serial round is a race.
+  file: judge.go
+  old: 'j.finding = repeatedChange'
+  new: 'j.finding = nothing'
+  test: TestAChangeThatIsCommittedTwiceIsARace
+
+- rule: The other call may come before a call's job.
+  file: judge.go
+  old: 'j.orders = e.withLateJobs(j.orders)'
+  new: ''
+  test: TestTheOtherCallMayComeBeforeAJob
+
+- rule: A write that changes an ignored field is no pass.
+  file: effects.go
+  old: 'if hasLost && hasGained {'
+  new: 'if false {'
+  test: TestEachRemarkOfARaceAppears
   package: harness/httpadapter
