@@ -67,21 +67,23 @@ func TestNamedArgumentsAreLearned(t *testing.T) {
 
 func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"url":"http://n1:80/kv?user=a@b","code":503}`:             `{"url":"http://n1:80/kv?user=a@b","code":503}`,
-		"pg://app:12/word@db/x":                                     "pg://***@db/x",
-		"pg://app:12/ab?word@db/x":                                  "pg://***@db/x",
-		"GET http://n1:8080/users/ann@example.com: refused":         "GET http://n1:8080/users/ann@example.com: refused",
-		"(see http://h/x?consistency=linearizable&key=account-17).": "(see http://h/x?consistency=linearizable&key=account-17).",
-		"pg://h/db?api_key=123456789&pw=word&x=1":                   "pg://h/db?api_key=***&pw=***&x=1",
-		"https://h/#access_token=word":                              "https://h/#access_token=***",
-		`login {"password":"word\"} refused`:                        `login {"password":"***"} refused`,
-		`{\"password\":\"word\\\\\",\"a\":1}`:                       `{\"password\":\"***\",\"a\":1}`,
-		"pg://app:/word@db":                                         "pg://***@db",
-		"pg://app:a@b?c@db":                                         "pg://***@db",
-		"https://h/x?sig=hunter2&key=AIzaSyD3x9Kq7LmN0pQrStUv&n=1234567&node=n1&sslmode=require: refused": "https://h/x?sig=***&key=***&n=1234567&node=n1&sslmode=require: refused",
-		`{"url":"pg://app:a/b@c@db/x","code":503}`:                                                        `{"url":"pg://***@db/x","code":503}`,
-		"pg://ann@srv:word@db/shop":                                                                       "pg://***@db/shop",
-		"https://t0ken@h/x?k=1&token=word failed":                                                         "https://***@h/x?k=1&token=*** failed",
+		`{"url":"http://n1:80/kv?user=a@b","code":503}`:                                      `{"url":"http://n1:80/kv?user=a@b","code":503}`,
+		"pg://app:12/word@db/x":                                                              "pg://***@db/x",
+		"pg://app:12/ab?word@db/x":                                                           "pg://***@db/x",
+		"GET http://n1:8080/users/ann@example.com: refused":                                  "GET http://n1:8080/users/ann@example.com: refused",
+		"(see http://h/x?consistency=linearizable&key=account-17).":                          "(see http://h/x?consistency=linearizable&key=account-17).",
+		"pg://h/db?api_key=123456789&pw=word&x=1":                                            "pg://h/db?api_key=***&pw=***&x=1",
+		"https://h/#access_token=word":                                                       "https://h/#access_token=***",
+		`login {"password":"word\"} refused`:                                                 `login {"password":"***"} refused`,
+		`{\"password\":\"word\\\\\",\"a\":1}`:                                                `{\"password\":\"***\",\"a\":1}`,
+		"https://h/x?t=eyJhbGci.eyJzdWIi.SflKxw&code=Zq8vT3mK~xW5 failed":                    "https://h/x?t=***&code=*** failed",
+		"https://app:/word@h and https://app:7/word@h":                                       "https://***@h and https://***@h",
+		"pg://app:/word@db":                                                                  "pg://***@db",
+		"pg://app:a@b?c@db":                                                                  "pg://***@db",
+		"https://h/x?sig=hunter2&key=12345678901&n=1234567&node=n1&sslmode=require: refused": "https://h/x?sig=***&key=***&n=1234567&node=n1&sslmode=require: refused",
+		`{"url":"pg://app:a/b@c@db/x","code":503}`:                                           `{"url":"pg://***@db/x","code":503}`,
+		"pg://ann@srv:word@db/shop":                                                          "pg://***@db/shop",
+		"https://t0ken@h/x?k=1&token=word failed":                                            "https://***@h/x?k=1&token=*** failed",
 	} {
 		if got := Recorded(text); got != want {
 			t.Errorf("%s became %s, want %s", text, got, want)

@@ -150,20 +150,29 @@ func maskCredentials(text string) string {
 var (
 	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character. But the
 	// path or the query of a web address often has an @, so there a port ends the search, and only the scheme matches.
-	userPart = lazyregexp.New(`(?i)https?://(?:[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?)?@)?|` +
+	userPart = lazyregexp.New(`(?i)https?://(?:[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?|:\d?/[^\s"]*)?@)?|` +
 		`://[^\s"/?:]*(?::[^\s"]*)?@`)
-	// keyInQuery matches a parameter of a URL that is named like a secret, or whose value is as long as a key. It leaves
-	// out the punctuation that may follow the URL. Each group is a name.
-	keyInQuery = lazyregexp.New(`(?i)([?&#](?:` + secretName + `|sig)=)[^&]*[^&.,:;)]|([?&#][\w.\[\]-]+=)[\w%+/=-]{20,}`)
+	// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name
+	// and the value.
+	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
 )
 
-// maskKeysInQueries replaces the values of the parameters that keyInQuery matches by Mask.
+// maskKeysInQueries replaces the value of each parameter of a URL by Mask, if it is named like a secret or looks like a key.
 func maskKeysInQueries(text string) string {
 	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "?#") { // far cheaper than the patterns
 		return text
 	}
+	const longestWithDigit, longestWord = 10, 19
 	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
-		return keyInQuery().ReplaceAllString(url, "${1}${2}"+Mask)
+		return parameter().ReplaceAllStringFunc(url, func(match string) string {
+			parts := parameter().FindStringSubmatch(match)
+			name, value := parts[1], parts[2]
+			looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
+			if looksLikeKey || name == "sig" || namedArgument().MatchString(name) {
+				return strings.TrimSuffix(match, value) + Mask
+			}
+			return match
+		})
 	})
 }
 
