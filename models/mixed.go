@@ -484,6 +484,7 @@ func (m *mixture) subject(name string) *spec.Subject {
 		if s.RowClaims != nil {
 			all.RowClaims = m.rowClaims
 		}
+		all.AlwaysWrites = all.AlwaysWrites || s.AlwaysWrites
 		all.ReadsTimes = all.ReadsTimes || s.ReadsTimes
 		if s.Transactional {
 			all.Groups = m.byModel
