@@ -54,6 +54,7 @@ var placeholders = map[string]string{
 	"numeric":        "RULE",
 	"on":             "SCHEDULER",
 	"one":            "JSON",
+	"ignore-table":   "NAME",
 	"only":           "TEXT",
 	"option":         "NAME=VALUE",
 	"oracle":         "ORACLE",

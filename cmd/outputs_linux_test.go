@@ -59,7 +59,7 @@ var outputFlags = []outputFlag{
 // otherFlags are the flags that take any text, and name no output. An entry with a command applies only to that one.
 // The directory of "store --dir" is a node's database, and report refuses its three flags here.
 var otherFlags = strings.Fields(`allow answer bind bug clock-error cluster cluster-sha256 endpoint faults format id ignore
-	image init key level listen map max-history max-memory max-staleness metrics mix model model-command nil-read one
+	ignore-table image init key level listen map max-history max-memory max-staleness metrics mix model model-command nil-read one
 	only option oracle peer require rival sbatch schedule seeds server shard store suggest target try url volume workload
 	store:dir report:html report:junit report:proof`)
 

@@ -385,6 +385,10 @@ lagging-replica:
       {"process":0,"node":"n1","f":"put","key":"b","in":2,"invoke":3000000,"return":5000000,"outcome":"ok","hints":{"index":2}}
       {"process":1,"node":"n2","f":"get","key":"a","out":1,"invoke":40000000,"return":44000000,"outcome":"ok","hints":{"applied":1}}
 
+late-job:
+  status: 3
+  test: harness/internal/race TestTheOtherCallMayComeBeforeAJob
+
 late-write:
   check: late.jsonl
   files:

@@ -98,6 +98,9 @@ func (r *Races) Verdict() spec.Kind {
 	if slices.ContainsFunc(r.Crashes, func(c Crash) bool { return !c.Allowed }) {
 		return spec.Violation
 	}
+	if verdict == spec.Consistent && r.Stopped != "" { // the last tests of the writes are missing
+		return spec.Unknown
+	}
 	if verdict == spec.Consistent && remark.Unmet(r.Remarks) != nil {
 		return spec.Vacuous
 	}
@@ -118,6 +121,9 @@ func (r *Races) Summary() string {
 	}
 	if n := count(spec.Unknown); n > 0 {
 		clauses = append(clauses, number(n)+" undecided")
+	}
+	if r.Stopped != "" && r.Verdict() == spec.Unknown && count(spec.Unknown) == 0 {
+		clauses = append(clauses, "but the search did not finish")
 	}
 	if n := count(spec.Vacuous); n > 0 {
 		clauses = append(clauses, number(n)+" untested")

@@ -2,7 +2,10 @@ package report
 
 // This file has the window of a race: the statements of one call between which the other does harm.
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // RaceWindow says where in one call a pause lets the other do harm. Its statements have no values.
 type RaceWindow struct {
@@ -36,14 +39,45 @@ type RaceWindow struct {
 type RaceStep struct {
 	RaceStatement
 	// Call is 0 for A, and 1 for B. Number counts the statements of that call, from 1.
-	Call   int `json:"call"`
-	Number int `json:"number"`
-	// Phase is "before", "during" or "after" the pause.
-	Phase string `json:"phase"`
-	// Result is such as "0 rows", "failed" or "1 row, rolled back". It is "" if the server has not said.
-	Result string `json:"result,omitempty"`
+	Call   int       `json:"call"`
+	Number int       `json:"number"`
+	Phase  RacePhase `json:"phase"`
+	// Connection numbers the connections on which the call has sent SQL, from 1. It is 0 for Redis.
+	Connection int `json:"connection,omitempty"`
+	// Rows is the number of rows that the statement changed or returned, or nil if the server has not said.
+	Rows      *int `json:"rows,omitempty"`
+	HasFailed bool `json:"failed,omitempty"`
+	IsUndone  bool `json:"rolled_back,omitempty"`
 	// IsExtra says that the call does not send the statement so often if it is made alone.
 	IsExtra bool `json:"extra,omitempty"`
+}
+
+// RacePhase says when a statement came.
+type RacePhase string
+
+// The phases of a round with a pause.
+const (
+	BeforePause RacePhase = "before"
+	DuringPause RacePhase = "during"
+	AfterPause  RacePhase = "after"
+)
+
+// Result words what is known of a statement apart from its text, or returns "".
+func (s RaceStep) Result() string {
+	var parts []string
+	add := func(holds bool, text string) {
+		if holds {
+			parts = append(parts, text)
+		}
+	}
+	if s.Rows != nil {
+		parts = append(parts, counted(*s.Rows, "row", "rows"))
+	}
+	add(s.HasFailed, "failed")
+	add(s.IsUndone, "rolled back")
+	add(s.Connection > 1, fmt.Sprint("on its connection ", s.Connection))
+	add(s.IsExtra, "not sent if the call is alone")
+	return strings.Join(parts, "; ")
 }
 
 // RaceStatement is a statement of SQL or a command of Redis.

@@ -344,6 +344,9 @@ func (r *racer) playCalls(ctx context.Context, p race.Plan) ([]race.Reply, error
 	if err != nil {
 		return nil, proxyError(err)
 	}
+	if len(seen.Statements) >= dbproxy.MaxLog {
+		return nil, fmt.Errorf("a round has filled the proxy's log of %d statements; see that nobody else uses the service", dbproxy.MaxLog)
+	}
 	var replies []race.Reply
 	for i, call := range p.Calls {
 		c := r.clients[call.Client]

@@ -104,7 +104,7 @@ func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *ex
 	defer cancel()
 	i := newInspection(ctx, c, x, renamed.target)
 	i.trustsEarlierReads = !r.reusesIDs
-	verdict := i.judge(slices.Contains(r.race.setups, op))
+	verdict := i.judge()
 	if i.failure != nil && verdict != own {
 		// Whatever handles a rate limit or a gateway's error for the request must handle those of the read too.
 		x.node = i.failure.read.node
@@ -200,7 +200,7 @@ func (i *inspection) readOf(pattern []string) *step {
 }
 
 // judge says whose the target is.
-func (i *inspection) judge(isOfSetup bool) ownership {
+func (i *inspection) judge() ownership {
 	if slices.ContainsFunc(i.segments, i.hasPrefix) {
 		return own
 	}
@@ -218,8 +218,8 @@ func (i *inspection) judge(isOfSetup bool) ownership {
 	}
 	last := len(i.segments) - 1
 	isPost := i.x.request.method == http.MethodPost
-	// A setup has to begin somewhere, as with POST /pages/add/3 for a page below the home page.
-	if looksLikeID(i.segments[last]) && !(isPost && isOfSetup) {
+	// A setup has to begin somewhere, as with POST /pages/add/3 for a page below the home page. It keeps the reply.
+	if looksLikeID(i.segments[last]) && !(isPost && i.x.step.keptAs != "") {
 		return i.refuseFixedID(last)
 	}
 	if i.readOf(i.pattern) != nil && isPost { // it only adds to a collection that the file knows, such as /projects/1/issues

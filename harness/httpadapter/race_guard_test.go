@@ -243,7 +243,7 @@ func TestRequestsToTestDataAreSent(t *testing.T) {
 			"{request: 'POST /carts/{$cart.id}/act'}]"},
 		{"act: [{request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}', responses: {200: {next: .}}}, " +
 			"{request: 'POST /carts/{$cart.id}/act?notify=false'}]"},
-		{"setup: [" + makeCart + ", {request: POST /pages/add/3, json: '{title: $prefix}', responses: {404: ok}}]"},
+		{"setup: [" + makeCart + ", {request: POST /pages/add/3, json: '{title: $prefix}', as: page, responses: {404: ok}}]"},
 		{"nothing: {request: PATCH /carts/1, json: '{}', guard: false}"},
 	} {
 		s := newShop()

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os/exec"
@@ -244,4 +245,22 @@ func TestASearchEndsIfItsProxyDoes(t *testing.T) {
 	_, shown := searchRaces(t.Context(), blogFile, options, urls...)
 	expect(t, shown, "stopped early", "the connection to the proxy has failed")
 	b.wantUntouched(t)
+}
+
+func TestAFullLogEndsTheSearch(t *testing.T) {
+	effort.Slow(t)
+	t.Setenv("SESSION", "opensesame")
+	redis, _ := redisBehindProxy(t)
+	flood := func(name string) {
+		connection, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", int(redis)))
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer connection.Close()
+		go func() { _, _ = io.WriteString(connection, strings.Repeat("GET none\r\n", dbproxy.MaxLog)) }()
+		_, _ = io.CopyN(io.Discard, connection, int64(len("$-1\r\n")*dbproxy.MaxLog))
+	}
+	_, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis)}, serve(t, likesIn(redis, false, flood))...)
+	expect(t, shown, "has filled the proxy's log")
 }

@@ -183,6 +183,8 @@ var (
 		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
 	RepliesDiffer = unchecked("replies-differ", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the reads showed nothing wrong, but again and again the replies to two calls were those of no serial order.")
+	LateJob = unchecked("late-job", Passes, AnyWindow,
+		"In `pinyon race --proxy`, some rounds fit only a serial order in which the second call comes before the job of the first.")
 	FieldsIgnored = unchecked("fields-ignored", Passes, AnyWindow,
 		"In `pinyon race`, a write changes a field that is ignored as noise, so the races in that field were not tested.")
 )

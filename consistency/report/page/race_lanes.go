@@ -21,39 +21,36 @@ type laneRow struct {
 // lanesOf returns the rows for a window.
 func lanesOf(w *report.RaceWindow, l limits) (rows []laneRow) {
 	mark := func(text string) { rows = append(rows, laneRow{Call: w.Call, Text: text, Class: "pause"}) }
-	phase := "before"
-	advance := func(to string) {
-		if phase == "before" && to != phase {
+	phase := report.BeforePause
+	advance := func(to report.RacePhase) {
+		if phase == report.BeforePause && to != phase {
 			mark("paused here")
 		}
-		if phase != "after" && to == "after" && w.OtherWaits {
+		if phase != report.AfterPause && to == report.AfterPause && w.OtherWaits {
 			mark("goes on, since the other call has to wait")
-		} else if phase != "after" && to == "after" {
+		} else if phase != report.AfterPause && to == report.AfterPause {
 			mark("goes on")
 		}
 		phase = to
 	}
 	for _, s := range w.Round {
 		advance(s.Phase)
-		row := laneRow{Call: s.Call, Text: l.Long(fmt.Sprintf("%d. %s", s.Number, s.Text)), Result: s.Result}
-		if s.IsExtra {
-			row.Result = phrase.JoinNonEmpty("; ", row.Result, "not sent if the call is alone")
-		}
+		row := laneRow{Call: s.Call, Text: l.Long(fmt.Sprintf("%d. %s", s.Number, s.Text)), Result: s.Result()}
 		last := len(rows) - 1
 		switch {
 		case s.Call == w.Call && (s.Number == w.AfterNumber || s.Number == w.BeforeNumber):
 			row.Class = "end"
 			rows = append(rows, row)
-		case s.Conflicts || row.Result == "failed" || s.IsExtra:
+		case s.Conflicts || s.HasFailed || s.IsExtra:
 			rows = append(rows, row)
 		case last >= 0 && rows[last].Call == s.Call && rows[last].Folded != nil:
-			rows[last].Folded = append(rows[last].Folded, row.Text)
+			rows[last].Folded = append(rows[last].Folded, phrase.JoinNonEmpty(": ", row.Text, row.Result))
 		default:
-			rows = append(rows, laneRow{Call: s.Call, Folded: []string{row.Text}})
+			rows = append(rows, laneRow{Call: s.Call, Folded: []string{phrase.JoinNonEmpty(": ", row.Text, row.Result)}})
 		}
 	}
 	if rows != nil {
-		advance("after")
+		advance(report.AfterPause)
 	}
 	for i, row := range rows {
 		if row.Folded != nil {

@@ -26,9 +26,14 @@ func (r *round) keepLog(log *Log) {
 // additionsIn returns the statements of a trace whose commits are counted. Those of jobs are in no trace, and must not
 // count, since a pause gives a job the time to get into the round's log.
 func additionsIn(trace []statement, ignoredTables []string) (additions []statement) {
-	for _, s := range trace {
+	for i, s := range trace {
+		// A row that the call removes again is a lock, or a draft.
+		removesIt := func(later statement) bool {
+			return s.IsInsert && later.IsDelete && slices.Equal(later.Changes, s.Changes)
+		}
 		isItsTable := func(table string) bool { return strings.EqualFold(table, tableOf(s)) }
-		if s.AddsUp && s.isParticularChange() && !slices.ContainsFunc(ignoredTables, isItsTable) {
+		if s.AddsUp && s.isParticularChange() && !slices.ContainsFunc(ignoredTables, isItsTable) &&
+			!slices.ContainsFunc(trace[i:], removesIt) {
 			additions = append(additions, s)
 		}
 	}

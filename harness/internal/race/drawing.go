@@ -7,7 +7,6 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/internal/algo"
 	"pinyon/internal/dbproxy"
-	"pinyon/internal/phrase"
 )
 
 // This file tells which call has sent each statement of a round with a pause. The proxy does not know, but the pause
@@ -64,6 +63,7 @@ func nthOfShape(log []dbproxy.Statement, shape string, n int) int {
 func (rp reporter) drawRound(w *report.RaceWindow, r *round) {
 	sendings, held, released := sendingsOf(r)
 	var sent [2][]dbproxy.Statement // so far, by client
+	var connections [2][]int
 	for i, s := range sendings {
 		write := r.Calls[s.client].Write
 		isAlike := func(other dbproxy.Statement) bool { return other.Shape == s.Shape }
@@ -73,15 +73,25 @@ func (rp reporter) drawRound(w *report.RaceWindow, r *round) {
 		}
 		sent[s.client] = append(sent[s.client], s.Statement)
 		step := report.RaceStep{
-			Call: s.client, Number: len(sent[s.client]), Phase: "after", Result: resultOf(s.Statement),
-			IsExtra: algo.Count(sent[s.client], isAlike) > timesAlone,
+			Call: s.client, Number: len(sent[s.client]), Phase: report.AfterPause, HasFailed: s.HasFailed,
+			IsUndone: s.IsUndone && !s.HasFailed && len(s.Changes) > 0, IsExtra: algo.Count(sent[s.client], isAlike) > timesAlone,
 		}
 		step.Text = s.Text
+		if command, _, hasKey := strings.Cut(s.Text, " "); s.IsRedis && hasKey && timesAlone == 0 {
+			step.Text = command + " ?" // a key may be shown only if it was the same in two rounds
+		}
+		if !s.IsRedis {
+			connections[s.client] = algo.AppendNew(connections[s.client], s.Connection)
+			step.Connection = slices.Index(connections[s.client], s.Connection) + 1
+		}
+		if len(s.Names) > 0 {
+			step.Rows = s.Rows
+		}
 		step.Conflicts = s.IsCommit || conflicting([]statement{{Statement: s.Statement}}, rp.statements[r.Calls[1-s.client].Write]) != nil
 		if i < held {
-			step.Phase = "before"
+			step.Phase = report.BeforePause
 		} else if i < released {
-			step.Phase = "during"
+			step.Phase = report.DuringPause
 		}
 		w.Round = append(w.Round, step)
 	}
@@ -95,19 +105,4 @@ func (rp reporter) drawRound(w *report.RaceWindow, r *round) {
 	}
 	w.AfterNumber = numberOf(w.AfterIndex)
 	w.BeforeNumber = numberOf(w.BeforeIndex)
-}
-
-// resultOf words what the server has done with a statement, or returns "".
-func resultOf(s dbproxy.Statement) string {
-	if s.HasFailed {
-		return "failed"
-	}
-	var parts []string
-	if s.Rows != nil && len(s.Names) > 0 {
-		parts = append(parts, phrase.Count(*s.Rows, "row"))
-	}
-	if s.IsUndone && len(s.Changes) > 0 {
-		parts = append(parts, "rolled back")
-	}
-	return strings.Join(parts, ", ")
 }

@@ -2,6 +2,7 @@ package race
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -25,30 +26,25 @@ type effect struct {
 	isMissing bool
 }
 
-// A write must seem to have such an effect in each of so many rounds, since a field may also move on with the time of day.
+// A write is probed in several rounds, since it may change a field only if that has a certain value.
 const probesPerWrite = 3
 
 // probeWrites sets effects. It comes last, when all noise is known.
 func (pl *player) probeWrites(ctx context.Context) error {
-	effects := map[string]effect{}
-	suspects := pl.writes()
-	for probe := range probesPerWrite {
-		for some := range slices.Chunk(suspects, pl.batchSize) {
-			found, err := pl.probe(ctx, some)
-			if err != nil {
-				return err
-			}
-			for i, write := range some {
-				if earlier := effects[write]; probe > 0 {
-					found[i].hidden = algo.Filter(found[i].hidden, func(f field) bool { return slices.Contains(earlier.hidden, f) })
-					found[i].isMissing = found[i].isMissing && earlier.isMissing
-				}
-				effects[write] = found[i]
+	pl.effects = map[string]effect{}
+	for some := range slices.Chunk(slices.Repeat(pl.writes(), probesPerWrite), max(1, pl.batchSize-1)) {
+		found, err := pl.probe(ctx, some)
+		if err != nil {
+			return err
+		}
+		for i, write := range some {
+			earlier, isKnown := pl.effects[write]
+			pl.effects[write] = effect{
+				hidden:    sortedFields(slices.Concat(earlier.hidden, found[i].hidden)),
+				isMissing: found[i].isMissing && (earlier.isMissing || !isKnown),
 			}
 		}
-		suspects = algo.Filter(suspects, func(write string) bool { return effects[write].hidden != nil || effects[write].isMissing })
 	}
-	pl.effects = effects
 	return nil
 }
 
@@ -57,6 +53,9 @@ func (pl *player) probeWrites(ctx context.Context) error {
 func (pl *player) probe(ctx context.Context, writes []string) (effects []effect, _ error) {
 	defer pl.removeAll(ctx)
 	rounds := algo.Map(writes, func(string) *round { return &round{} })
+	if pl.batchSize > 1 {
+		rounds = append(rounds, &round{}) // it gets no calls, and so shows what changes meanwhile, such as the time of day
+	}
 	for _, r := range rounds {
 		if err := pl.play(ctx, r); err != nil {
 			return nil, err
@@ -66,7 +65,7 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 	if err != nil {
 		return nil, err
 	}
-	for i, r := range rounds {
+	for i, r := range rounds[:len(writes)] {
 		plan := pl.scheduler().serialRound(nil, pl.orderToProbe(writes[i])).Plan
 		r.Calls = plan.Calls
 		r.Job = plan.Job
@@ -81,10 +80,13 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 	// A field that changes by itself, as a count of views or a random choice does, shows nothing about a write.
 	const rereads = 10
 	var moving []field
+	if control := len(writes); control < len(rounds) {
+		moving, _ = ignoredChanges(before[control], after[control], nil)
+	}
 	for read := 0; ; read++ {
 		effects = nil
 		isSettled := true
-		for i, r := range rounds {
+		for i, r := range rounds[:len(writes)] {
 			touched, replaced := ignoredChanges(before[i], after[i], moving)
 			// The second of two calls may rightly undo the first.
 			looksIdle := len(r.Calls) == 1 && slices.EqualFunc(before[i], after[i], pl.areSame)
@@ -242,6 +244,12 @@ func (rp reporter) warningsOfEffects() (warnings []spec.Remark) {
 			brief := write + " had no effect at the end of the search"
 			warnings = append(warnings, remark.EffectUnseen.Warning(brief, brief+", so its later rounds have tested nothing. "+
 				"See whether a session has expired, or a quota has run out"))
+		}
+		if at := slices.IndexFunc(rp.additions[write], func(s statement) bool { return rp.countVaries(s.Shape) }); at >= 0 {
+			s := rp.additions[write][at]
+			brief := "the changes of " + write + " in " + tableOf(s) + " could not be counted"
+			warnings = append(warnings, remark.FieldsIgnored.Warning(brief, fmt.Sprintf("%s, since even serial rounds commit %s "+
+				"more or less often. If it does not matter, add --ignore-table %s", brief, s.Text, phrase.ShellWord(tableOf(s)))))
 		}
 		if fields := rp.fieldsThatJobDecides(write); fields != nil {
 			warn("the job of "+write+" may race with it ("+names(fields)+")", ". That varies even between serial rounds, "+

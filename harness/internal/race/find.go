@@ -61,6 +61,7 @@ func Find(ctx context.Context, service Service, o Options) (*report.Races, error
 		err := pl.trial(ctx)
 		if isSetupError(err) && beforeQuota != nil { // it fails by itself too, so there is no quota
 			pl.evidence = beforeQuota
+			pl.isDamaged = true
 			return pl.results(ctx, err), nil
 		}
 		if err != nil && !errors.Is(err, errCrowded) {
@@ -74,6 +75,7 @@ func Find(ctx context.Context, service Service, o Options) (*report.Races, error
 			err = pl.probeWrites(ctx)
 		}
 		if !errors.Is(err, errCrowded) {
+			pl.isDamaged = isSetupError(err)
 			return pl.results(ctx, err), nil
 		}
 		beforeQuota = nil
@@ -94,7 +96,6 @@ func (pl *player) reporter() reporter   { return reporter{pl.scheduler()} }
 
 // results returns the report. stopped is why the search ended early, or nil.
 func (pl *player) results(ctx context.Context, stopped error) *report.Races {
-	pl.isDamaged = isSetupError(stopped)
 	r := pl.reporter().results()
 	if stopped != nil {
 		r.Stopped = pl.whyStopped(ctx, stopped)

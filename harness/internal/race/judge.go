@@ -19,6 +19,7 @@ const (
 	wrongOutcomes                 // that state, together with which of the calls succeeded
 	repeatedChange                // a change that the proxy has seen committed so often
 	serverError                   // a 5xx or a broken connection, although the state is right
+	lateJob                       // a state, unless the second call came before the job of the first
 	newError                      // any other error, although the state is right
 	otherReplies                  // the contents of the two replies
 	nothing
@@ -42,13 +43,24 @@ type judgment struct {
 func bothOrders(calls []Call) [][]Call { return [][]Call{calls, {calls[1], calls[0]}} }
 
 func (e *evidence) judge(r *round) judgment {
-	j := judgment{round: r, finding: wrongState, orders: bothOrders(r.Calls)}
+	orders := bothOrders(r.Calls)
+	j := e.judgeBy(r, orders)
+	// A pause delays the call's job too, which without one may always come before the other call.
+	if more := e.withLateJobs(orders); isDamage(j) && len(more) > len(orders) {
+		if j = e.judgeBy(r, more); !isRace(j) {
+			j.finding = lateJob
+		}
+	}
+	return j
+}
+
+// judgeBy compares r with some serial orders of both calls.
+func (e *evidence) judgeBy(r *round, orders [][]Call) judgment {
+	j := judgment{round: r, finding: wrongState, orders: orders}
 	if r.hasHung {
 		j.finding = hang
 		return j
 	}
-	// A pause delays the call's job too, which without one may always come before the other call.
-	j.orders = e.withLateJobs(j.orders)
 	for client, reply := range r.replies {
 		j.isUnusual[client] = reply.mayBeTransient() || !reply.succeeded() && e.serialShare(r, client) <= 0.5
 		if j.isUnusual[client] {
@@ -76,11 +88,23 @@ func (e *evidence) judge(r *round) judgment {
 // newErrorIn returns the client whose call in j failed as it did in neither order, or -1.
 func (e *evidence) newErrorIn(j judgment, matches func(*observation) bool) int {
 	for client, reply := range j.replies {
-		if j.isUnusual[client] && matches(reply) && e.serialShare(j.round, client) == 0 {
+		if !j.isUnusual[client] || !matches(reply) {
+			continue
+		}
+		// The only serial error of a search may be a gateway's, and must not excuse a deadlock in every round.
+		if e.serialShare(j.round, client) == 0 || isServerError(reply) && e.countSerialErrors() == 1 {
 			return client
 		}
 	}
 	return -1
+}
+
+// countSerialErrors counts the serial rounds in which a call has failed in a way that may be chance.
+func (e *evidence) countSerialErrors() (count int) {
+	for _, rounds := range e.serial {
+		count += algo.Count(rounds, (*round).hasTransientError)
+	}
+	return count
 }
 
 func isServerError(reply *observation) bool {

@@ -62,6 +62,17 @@ func (rp reporter) remarkOnOddities(s standing) (remarks spec.Remarks) {
 		remark.OddReplies.Note(&remarks, inRounds(s.otherReplies)+"the replies were those of neither order. "+
 			"That may be noise; raise --rounds to tell")
 	}
+	if late := algo.Filter(all, func(j judgment) bool { return j.finding == lateJob }); len(late) > 0 {
+		brief := "only a late job explains " + s.name()
+		example := rp.example(rp.judgeBy(late[0].round, bothOrders(s.calls)))
+		text := fmt.Sprintf("%s: %d of %s left what the calls leave in turn only if the second comes before the job of the "+
+			"first. That is a race if the second should have seen the first's work, as with a coupon that a job redeems",
+			brief, len(late), phrase.Count(len(all), "round"))
+		for _, row := range algo.Filter(example.Table(), func(row []string) bool { return len(row) > 2 && row[1] != row[2] }) {
+			text += fmt.Sprintf("\n  %s is %s at once, and %s in the order %s", row[0], row[1], row[2], example.Orders[1])
+		}
+		remarks.AddRemarks(remark.LateJob.Warning(brief, text))
+	}
 	failedClient := func(j judgment) int { return rp.newErrorIn(j, func(*observation) bool { return true }) }
 	if failed := algo.Filter(all, func(j judgment) bool { return failedClient(j) >= 0 }); len(failed) > 0 {
 		client := failedClient(failed[0])

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
@@ -118,7 +119,7 @@ func TestOnlyLastingChangesCount(t *testing.T) {
 	}
 }
 
-func TestACountThatVariesInSerialRoundsIsNoise(t *testing.T) {
+func TestACountThatVariesIsNeitherRaceNorPass(t *testing.T) {
 	s := mailing(func(Plan, *dbproxy.Statement) {})
 	play := s.play
 	serial := 0
@@ -131,7 +132,7 @@ func TestACountThatVariesInSerialRoundsIsNoise(t *testing.T) {
 		return state, log
 	}
 	result, shown := s.find(t, Options{})
-	if result.Verdict() != spec.Consistent || !strings.Contains(shown, "the number of times that INSERT mails is committed") {
+	if result.Verdict() != spec.Consistent || !strings.Contains(shown, "the changes of a in mails could not be counted") {
 		t.Error(shown)
 	}
 }
@@ -158,7 +159,8 @@ func queueing(duringPause string) *scripted {
 func TestTheOtherCallMayComeBeforeAJob(t *testing.T) {
 	for duringPause, want := range map[string]spec.Kind{"cancelled": spec.Consistent, "lost": spec.Violation} {
 		result, shown := queueing(duringPause).find(t, Options{Only: []string{"a+b"}})
-		if result.Verdict() != want || want == spec.Violation && !strings.Contains(shown, "A, then B, then A's job") {
+		says := map[string]string{"cancelled": "[late-job]\n" + `  all.status is "cancelled" at once, and "done" in`, "lost": "A, then B, then A's job"}
+		if result.Verdict() != want || !strings.Contains(shown, says[duringPause]) {
 			t.Errorf("if a pause leaves %q: %s", duringPause, shown)
 		}
 	}
@@ -250,5 +252,81 @@ func TestAWriteThatHasCeasedToWorkIsNoPass(t *testing.T) {
 	result, err := Find(t.Context(), idle{generate(1, "lock")}, Options{Rounds: 8, Only: []string{"w0+w0"}})
 	if err != nil || len(result.Warnings()) != 1 || result.Warnings()[0].Brief != "w0 had no effect at the end of the search" {
 		t.Errorf("got %+v, %v", result, err)
+	}
+}
+
+// ending is a service whose setup fails from some round on.
+type ending struct {
+	Service
+	rounds int
+}
+
+func (s ending) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	if p.Round >= s.rounds {
+		return nil, SetupError("status 500")
+	}
+	return s.Service.Play(ctx, p)
+}
+
+func TestASearchThatStopsAtAnyRoundIsNoPass(t *testing.T) {
+	// Each pause makes a call fail, so that several sites have one race each.
+	failing := func() Service {
+		trace := []dbproxy.Statement{sql(1, "UPDATE a"), sql(1, "UPDATE b"), sql(1, "UPDATE c"), sql(1, "UPDATE d"), sql(1, "UPDATE e")}
+		return &scripted{writes: []string{"a"}, play: func(p Plan, replies []Reply) (any, Log) {
+			replies[0].Statements = trace
+			if p.IsConcurrent {
+				replies[1] = Reply{Status: 500, Error: "deadlock", End: 1, PauseOutcome: replies[1].PauseOutcome}
+			}
+			return "done", Log{}
+		}}
+	}
+	correct := func() Service { return mailing(func(_ Plan, s *dbproxy.Statement) { s.HasFailed = true }) }
+	synctest.Test(t, func(t *testing.T) { // the waits between the tries of a setup take no real time
+		for rounds := range 40 {
+			for _, service := range []Service{correct(), failing()} {
+				result, err := Find(t.Context(), ending{service, rounds}, Options{Rounds: DefaultRounds, Proxy: 1})
+				if err == nil && result.Stopped != "" && (result.Verdict() == spec.Consistent || strings.HasSuffix(
+					strings.Split(result.Summary(), " (")[0], "no race in 1 pair")) {
+					t.Errorf("after %d rounds: %s", rounds, result.Summary())
+				}
+			}
+		}
+	})
+}
+
+func TestOneSerialErrorExcusesNoDeadlock(t *testing.T) {
+	hasFailed := false
+	s := &scripted{writes: []string{"a"}, play: func(p Plan, replies []Reply) (any, Log) {
+		if p.IsConcurrent || len(p.Calls) == 2 && !hasFailed {
+			hasFailed = hasFailed || !p.IsConcurrent
+			replies[1] = Reply{Status: 500, Error: "deadlock", End: 1}
+		}
+		return "done", Log{}
+	}}
+	if result, shown := s.find(t, Options{}); result.Verdict() != spec.Violation {
+		t.Error(shown)
+	}
+}
+
+func TestAKeyThatOnlyTheRaceUsesIsNotShown(t *testing.T) {
+	s := mailing(func(Plan, *dbproxy.Statement) {})
+	play := s.play
+	s.play = func(p Plan, replies []Reply) (any, Log) {
+		state, log := play(p, replies)
+		log.Statements = append(log.Statements, dbproxy.Statement{Text: "SET reset:abcdef", Shape: fmt.Sprint(p.Round), IsRedis: true})
+		return state, log
+	}
+	result, shown := s.find(t, Options{})
+	if steps := result.Pairs[0].Window.Round; steps[len(steps)-1].Text != "SET ?" {
+		t.Errorf("the round is %+v in %s", steps, shown)
+	}
+}
+
+func TestARowThatTheCallRemovesAgainIsNotCounted(t *testing.T) {
+	lock, unlock := sql(1, "INSERT locks"), sql(1, "DELETE locks")
+	lock.IsInsert = true
+	unlock.IsDelete = true
+	if counted := additionsIn([]statement{{Statement: lock}, {Statement: unlock}}, nil); counted != nil {
+		t.Errorf("got %v", counted)
 	}
 }

@@ -44,13 +44,6 @@ func (rp reporter) results() *report.Races {
 func (rp reporter) describeNoise() []string {
 	notes := map[aspect]string{itsPresence: " (and whether it is there)", itsKeys: " (only the keys that are ids)"}
 	lines := algo.Map(rp.ignoredFields(), func(f field) string { return rp.api.nameOf(f) + notes[f.aspect] })
-	for _, additions := range rp.additions {
-		for _, s := range additions {
-			if rp.countVaries(s.Shape) {
-				lines = append(lines, "the number of times that "+s.Text+" is committed")
-			}
-		}
-	}
 	return slices.Compact(algo.Sorted(lines))
 }
 
@@ -112,7 +105,7 @@ func (rp reporter) resultOf(s standing) report.RacePair {
 		races = confirmed.races()
 	}
 	// One or two server errors may be a gateway's, and get only a notice.
-	isSuspect := len(races) >= fewestRaces || slices.ContainsFunc(races, isDamage)
+	isSuspect := confirmed != nil || len(races) >= fewestRaces || slices.ContainsFunc(races, isDamage)
 	var example judgment
 	if isSuspect {
 		example = rp.commonest(races)

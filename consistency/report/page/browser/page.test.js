@@ -469,7 +469,7 @@ test("a race that a pause has shown is drawn in two lanes", async t => {
       ["", "2 other statements"], ["", "3. GET"], ["", "4. SET"], ["goes on", ""], ["4. SET", ""],
     ]);
     await page.locator(".lanes summary").first().click();
-    assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["1. GET settings", "2. GET <b>theme"]);
+    assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["1. GET settings", "2. GET theme"]);
     assert.equal(await page.locator("script, main b").count(), 0, "a key brings no markup into the page");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);

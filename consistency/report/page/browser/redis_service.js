@@ -19,7 +19,7 @@ async function redis(command) {
 const server = http.createServer(async (request, response) => {
   const key = "likes:<b>" + request.url;
   await redis("GET settings");
-  await redis("GET <b>theme");
+  await redis("GET theme");
   const likes = Number(await redis("GET " + key)) || 0;
   if (request.method === "POST") await redis(`SET ${key} ${likes + 1}`);
   if (request.method === "DELETE") await redis("DEL " + key);

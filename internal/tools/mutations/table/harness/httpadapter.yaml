@@ -240,8 +240,8 @@
 
 - rule: A request whose path ends in a fixed id is held back.
   file: race_guard.go
-  old: 'if looksLikeID(i.segments[last]) {'
-  new: 'if false {'
+  old: 'if looksLikeID(i.segments[last]) &&'
+  new: 'if false &&'
   test: TestTheGuardPerformsNoAction
 
 - rule: A pause ends when Pinyon is killed, although its adapter lives on.

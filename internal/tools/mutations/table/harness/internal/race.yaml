@@ -101,8 +101,8 @@
 
 - rule: The other call may come before a call's job.
   file: judge.go
-  old: 'j.orders = e.withLateJobs(j.orders)'
-  new: ''
+  old: 'j.finding = lateJob'
+  new: 'j.finding = nothing'
   test: TestTheOtherCallMayComeBeforeAJob
 
 - rule: A write that changes an ignored field is no pass.
