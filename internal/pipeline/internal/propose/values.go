@@ -106,10 +106,9 @@ func (t *table) isWrittenField(column string) bool {
 // pickValue returns the column with the value that an operation stores or returns, or "". role is in or out. others has
 // the texts on the other side: those that were read if op writes, and the reverse.
 func (t *table) pickValue(op *operation, role string, others []string, fits test) string {
-	// A text that every row has is shared by reads and writes whatever it means.
-	isShared := func(c string) bool {
-		return op.hasOneOf(others)(c) && !(isFull(t.rows, c) && len(texts(t.rows, c)) == 1)
-	}
+	// A text that all rows of a key have, such as the number of a trial, is shared by reads and writes whatever it means.
+	// Taken for the value, it would let every read pass.
+	isShared := func(c string) bool { return op.hasOneOf(others)(c) && !t.isFixedByKey(c) }
 	isOnItsSide := func(c string) bool { return isOfResponse(c) == (role == "out") }
 	isSuggested := func(c string) bool {
 		return isPositional(c) || isInDocument(c) || t.isWrittenField(c) || named(c, requestWords) ||
@@ -129,6 +128,19 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 			isSuggested, func(c string) bool { return !t.isZeroField(op, c) }, not(isStatus), isShared, isOnItsSide,
 		},
 	})
+}
+
+// isFixedByKey reports whether all rows fill a column, and those of each key with the same text.
+func (t *table) isFixedByKey(column string) bool {
+	textOf := map[string]string{}
+	for _, r := range t.rows {
+		key := r.in("key")
+		if earlier, isKnown := textOf[key]; isKnown && earlier != r.text(column) {
+			return false
+		}
+		textOf[key] = r.text(column)
+	}
+	return isFull(t.rows, column)
 }
 
 // findOutput finds the column with what a read returned.
