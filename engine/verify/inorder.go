@@ -10,38 +10,38 @@ import (
 	"pinyon/internal/leveldef"
 )
 
-// closureLimit is the greatest number of operations for which every pair is
-// checked. A variable for the test that compares the two ways.
+// closureLimit is the greatest number of operations for which every pair is checked against extra, and for which the
+// orders of the keys are joined pair by pair. It is a variable so that tests can treat small histories as large.
 var closureLimit = 3000
 
 // samples is how many pairs an operation is checked in under extra, where not
 // all pairs are.
 const samples = 16
 
-// inOrder checks that placed respects the level and extra.
+// inOrder checks that placed respects the level and extra. sampled says that extra was asked about only some pairs.
 func (p *piece) inOrder(placed []int32) (sampled bool, err error) {
-	if p.view.N <= closureLimit {
-		return false, p.pairs(placed)
-	}
-	if err := p.sessions(placed); err != nil {
+	if err := p.inLevelOrder(placed); err != nil || p.extra == nil {
 		return false, err
 	}
-	if err := p.times(placed); err != nil {
-		return false, err
+	if p.view.N > closureLimit {
+		return true, p.sample(placed)
 	}
-	return p.extra != nil, p.sample(placed)
+	return false, p.pairs(placed, p.extra)
 }
 
-// pairs checks every pair of placed against the level and extra, each operation also
-// against itself.
-func (p *piece) pairs(placed []int32) error {
-	direct, err := p.Order(p.view, p.extra)
-	if err != nil {
+// inLevelOrder checks that placed respects the level. It is as strict as a test of all pairs.
+func (p *piece) inLevelOrder(placed []int32) error {
+	if err := p.sessions(placed); err != nil {
 		return err
 	}
+	return p.times(placed)
+}
+
+// pairs checks that no operation of placed precedes an earlier one, or itself.
+func (p *piece) pairs(placed []int32, precedes func(a, b int32) bool) error {
 	for i, late := range placed {
 		for _, early := range placed[:i+1] {
-			if direct.Has(late, early) {
+			if precedes(late, early) {
 				return p.misplaced(late, early)
 			}
 		}
@@ -91,6 +91,7 @@ func (p *piece) walkSessions(placed []int32, byKey bool) error {
 	type session struct{ process, key int32 }
 	v := p.view
 	bySession := map[session][]int32{}
+	var all []session // in a fixed order, so that the same proof always gets the same error
 	place := make([]int, v.N)
 	for i, x := range placed {
 		place[x] = i
@@ -98,9 +99,13 @@ func (p *piece) walkSessions(placed []int32, byKey bool) error {
 		if byKey {
 			s.key = v.Key[x]
 		}
+		if bySession[s] == nil {
+			all = append(all, s)
+		}
 		bySession[s] = append(bySession[s], x)
 	}
-	for _, list := range bySession {
+	for _, s := range all {
+		list := bySession[s]
 		leveldef.SortByCall(v, list)
 		lasts := [2]int32{-1, -1} // writes, reads: the one placed last among those with an answer
 		before := lasts           // the same, without the siblings of x
@@ -194,7 +199,8 @@ func (p *piece) times(placed []int32) error {
 	v := p.view
 	promises := p.promises()
 	if p.clocksDisagree(promises) || len(promises) > manyPromises {
-		return p.timePairs(placed) // two clocks that disagree: there is no latest
+		// With two clocks that disagree, there is no latest.
+		return p.pairs(placed, func(a, b int32) bool { return p.Timely(v, a, b) })
 	}
 	latest := map[kin]int32{}
 	nodes := p.nodes()
@@ -229,22 +235,8 @@ func forwards(v *history.View) bool {
 	return slices.IsSortedFunc(byCall, func(a, b int32) int { return int(min(max(v.Invoke[a]-v.Invoke[b], -1), 1)) })
 }
 
-func (p *piece) timePairs(placed []int32) error {
-	for i, late := range placed {
-		for _, early := range placed[:i] {
-			if p.InTime(p.view, late, early) {
-				return p.misplaced(late, early)
-			}
-		}
-	}
-	return nil
-}
-
 // sample checks extra on adjacent pairs and on some earlier operations of each.
 func (p *piece) sample(placed []int32) error {
-	if p.extra == nil {
-		return nil
-	}
 	r := rand.New(rand.NewPCG(1, 2)) // the same pairs every time
 	for i, late := range placed {
 		if p.extra(late, late) {

@@ -86,7 +86,8 @@ func (f *File) isolation() (l isolationLevel, ok bool) {
 	return l, ok && f.LevelOrder == nil && f.LevelText == "" && f.Entitled == nil
 }
 
-// maxCommits is the length of the longest commit order that is checked. The check takes quadratic time.
+// maxCommits is the length of the longest commit order that is checked. At some levels, or with hints, the
+// check takes quadratic time.
 const maxCommits = 100_000
 
 // maxCommitRetries bounds backtracking in checkCommitOrder, in passes over the commit order. Backtracking is
@@ -166,6 +167,14 @@ func (c *checker) newExecution(uses *spec.CellUses, rule readRule, kind spec.Kin
 			rule >= prefixView && (c.file.byPositions.mustBeInSnapshot(a, b) || c.file.sawByHints(a, b))
 	}
 	e := newExecution(uses, rule, mustSee, c.extra)
+	e.respectsOrder = func(order []int32) bool {
+		v := c.subject.View
+		whole := &piece{Definition: c.Definition, subject: c.subject, part: v.Positions(), view: v}
+		if c.extra == nil && c.file.byPositions == nil && c.file.SawByHints == nil {
+			return whole.inLevelOrder(order) == nil
+		}
+		return whole.pairs(order, func(a, b int32) bool { return a != b && e.commitsFirst(a, b) }) == nil
+	}
 	if kind == spec.Violation && (rule >= prefixView || rule == latestRows) {
 		e.atSnapshots = c.file.byPositions
 	}
@@ -266,7 +275,7 @@ func (e *execution) checkCommitOrder(key string, order []int32) Result {
 	}
 	switch {
 	// load prepares the transactions, here with no values to ignore. It is false if no order can be valid.
-	case e.load(order, nil) && next():
+	case e.respectsOrder(order) && e.load(order, nil) && next():
 		return Result{}
 	case e.tries > maxTries || e.gaveUp:
 		return cannot("%s: repeated values or absent keys leave too many choices of what was read", proofOf(key))
@@ -287,7 +296,12 @@ func (e *execution) refuteEveryOrder(key string, txns []int32) Result {
 		}
 		return slices.ContainsFunc(txns, func(x int32) bool {
 			blocks := func(a int32) bool { return mustCommit(a) && e.commitsFirst(a, x) }
-			return e.place[x] < 0 && !slices.ContainsFunc(txns, blocks) && e.commit(x, next)
+			if e.place[x] >= 0 || slices.ContainsFunc(txns, blocks) {
+				return false
+			}
+			// A pending transaction blocks no other, so it may have missed its turn.
+			isTooLate := slices.ContainsFunc(e.order, func(b int32) bool { return e.commitsFirst(x, b) })
+			return !isTooLate && e.commit(x, next)
 		})
 	}
 	switch {

@@ -41,6 +41,8 @@ type execution struct {
 	levelOrders func(a, b int32) bool
 	// hintsOrder reports whether the oracles put a before b. It is nil without oracles.
 	hintsOrder func(a, b int32) bool
+	// respectsOrder reports whether a whole commit order agrees with commitsFirst.
+	respectsOrder func(order []int32) bool
 	// atSnapshots, if not nil, makes a read with an exact position commit at its snapshot. Any execution can be
 	// rearranged like that, but the order of a pass need not be.
 	atSnapshots *positioned
@@ -87,11 +89,10 @@ func (e *execution) commitsFirst(a, b int32) bool {
 }
 
 // commit reports whether x can commit next in such a way that rest then returns true. The order and the versions
-// are restored before commit returns.
+// are restored before commit returns. It is the caller who keeps to commitsFirst.
 func (e *execution) commit(x int32, rest func() bool) bool {
 	e.tries++
-	if e.tries > maxTries || slices.ContainsFunc(e.order, func(b int32) bool { return e.commitsFirst(x, b) }) ||
-		e.atSnapshots.splitsSnapshot(e.order, x) {
+	if e.tries > maxTries || e.atSnapshots.splitsSnapshot(e.order, x) {
 		return false
 	}
 	return slices.ContainsFunc(e.variants[x], func(t variant) bool { return e.commitVariant(x, &t, rest) })

@@ -139,7 +139,7 @@ func promisingLevel(t *testing.T, r *rand.Rand, v *history.View) leveldef.Defini
 }
 
 // compareWitness requires that an order is a witness at d exactly if the reference implementation allows that very
-// order, both in the way of short histories and in that of long ones. It returns the answer.
+// order. It returns the answer.
 func compareWitness(t *testing.T, d leveldef.Definition, s *spec.Subject, order []int32) bool {
 	t.Helper()
 	isGiven := func(_ *history.View, start []int32) bool {
@@ -153,13 +153,8 @@ func compareWitness(t *testing.T, d leveldef.Definition, s *spec.Subject, order 
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, limit := range []int{0, s.View.N} {
-		restore := verify.SetClosureLimit(limit)
-		_, err := verify.CheckWitness(d, s, nil, nil, order)
-		restore()
-		if want != (err == nil) {
-			t.Fatalf("%s, closure limit %d: order %v: %v; want %v", d.Name, limit, order, err, want)
-		}
+	if _, err := verify.CheckWitness(d, s, nil, nil, order); want != (err == nil) {
+		t.Fatalf("%s: order %v: %v; want %v", d.Name, order, err, want)
 	}
 	return want
 }

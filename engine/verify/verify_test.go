@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"pinyon/engine/brute"
@@ -195,38 +194,41 @@ func TestWitness(t *testing.T) {
 	}
 }
 
-// TestManyOperations: the way that large histories take agrees with the
-// closure on random orders of small ones.
-func TestManyOperations(t *testing.T) {
-	effort.Slow(t)
+// The walks along sessions and real time must refuse exactly the orders that a test of all pairs refuses.
+func TestOrderAgreesWithAllPairs(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 2))
-	accepted, refused := 0, 0
-	each(t, effort.Cases(3000, 6000), func(c *histgen.Case, s *spec.Subject, level string) {
-		ok, order, err := brute.Decide(s, level, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !ok {
-			return
-		}
-		for range 6 {
-			o := tampered(r, order, s.View.N)
-			want := verify.Witness(s, level, nil, nil, o)
-			restore := verify.SetClosureLimit(0)
-			got := verify.Witness(s, level, nil, nil, o)
-			restore()
+	answers := map[bool]int{}
+	compare := func(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool) {
+		order := slices.Clone(s.View.Positions())
+		leveldef.SortByCall(s.View, order)
+		for len(order) > 1 {
+			got, want := verify.InOrderBothWays(d, s, extra, order)
 			if (got == nil) != (want == nil) {
-				t.Fatalf("%s: %v: %v the long way, %v by the closure\n%s", level, o, got, want, c.Text())
+				t.Fatalf("%s: %v: %v, but by all pairs: %v\n%+v", d.Name, order, got, want, s.View)
 			}
-			if got == nil {
-				accepted++
-			} else if strings.Contains(got.Error(), "after") {
-				refused++
+			answers[got == nil]++
+			i, j := r.IntN(len(order)), r.IntN(len(order))
+			order[i], order[j] = order[j], order[i]
+			if r.IntN(2) == 0 {
+				order = slices.Delete(order, i, i+1)
 			}
 		}
+	}
+	others := []string{
+		"serializable", "cosmos-tla2018:k=2", "cosmos-tla2022:k=2", "prefix-staleness:t=2ns", "k-linearizability:k=2",
+	}
+	cases := effort.Cases(600, 5000)
+	each(t, cases, func(c *histgen.Case, s *spec.Subject, level string) {
+		compare(definitionOf(t, level), s, c.Extra(s.View))
+		compare(promisingLevel(t, r, s.View), s, nil)
+		compare(definitionOf(t, others[r.IntN(len(others))]), s, nil)
 	})
-	if accepted < 1000 || refused < 1000 {
-		t.Errorf("one-sided: %d accepted, %d refused for their order", accepted, refused)
+	for range cases {
+		c := newStaleCase(t, r)
+		compare(c.level, c.subject, c.hints)
+	}
+	if min(answers[true], answers[false]) < 2*cases {
+		t.Errorf("one answer is too rare: %v", answers)
 	}
 }
 
@@ -447,6 +449,20 @@ func long(t testing.TB, n int) (*spec.Subject, []int32) {
 		t.Fatal(err)
 	}
 	return s, order
+}
+
+// A history may have hundreds of keys that are each short enough for a test of all pairs.
+func TestAWitnessTakesFewQuestionsAboutEachOperation(t *testing.T) {
+	const n = 2000
+	s, order := long(t, n)
+	questions := 0
+	d := leveldef.PerOperation("counted", func(*history.View, int32) spec.Entitlement {
+		questions++
+		return spec.Entitlement{}
+	})
+	if _, err := verify.CheckWitness(d, s, nil, nil, order); err != nil || questions > 100*n {
+		t.Errorf("%v after %d questions", err, questions)
+	}
 }
 
 // TestManyOperationsAreFast checks witnesses of 10^5 operations.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"testing"
 
 	"pinyon/engine/brute"
@@ -143,6 +144,46 @@ func TestCrossedReadsHaveNoWitness(t *testing.T) {
 		if accepted != c.want {
 			t.Errorf("%+v: a witness was accepted: %v", c, accepted)
 		}
+	}
+}
+
+// The histories have more than 64 writes, and some have more than 64 keys, since the verifier takes so many at a time.
+// About one read in each returns an old value.
+func TestCausalPastsAgreeWithWholePasses(t *testing.T) {
+	rng := rand.New(rand.NewPCG(4, 4))
+	register, _ := models.Lookup("register")
+	answers := map[[2]bool]int{}
+	for round := range 300 {
+		records := &history.Records{}
+		keys, processes := 1+rng.IntN(150), 1+rng.IntN(8)
+		values := map[string][]history.Value{}
+		for i := range int64(800) {
+			op := history.Op[history.Value, history.Value]{Process: rng.IntN(processes), F: "read", Out: history.Null,
+				Key: strconv.Itoa(rng.IntN(keys)), Invoke: 2 * i, Return: 2*i + 1}
+			written := values[op.Key]
+			if len(written) > 0 && rng.IntN(200) == 0 {
+				written = written[:rng.IntN(len(written))]
+			}
+			if rng.IntN(2) == 0 {
+				op.F, op.In, op.Out = "write", history.Int(i), history.Absent
+				values[op.Key] = append(values[op.Key], op.In)
+			} else if len(written) > 0 {
+				op.Out = written[len(written)-1]
+			}
+			records.Ops = append(records.Ops, op)
+		}
+		s, err := register.Bind(history.Pack(records), models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, want, err := verify.CausalPastsBothWays(s)
+		if err != nil || got != want {
+			t.Fatalf("round %d: got %v, %v; want %v", round, got, err, want)
+		}
+		answers[got]++
+	}
+	if len(answers) < 4 {
+		t.Errorf("some answer never came: %v", answers)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 
 	"pinyon/internal/leveldef"
 )
@@ -186,20 +185,33 @@ func (w *witness) causality() error {
 	return nil
 }
 
-// overwritten checks, for 64 of the writes that were seen at a time, that none
-// who saw one has another write of the key between the two in causality.
+// overwritten checks that no operation saw a write if another write of the key lies between the two in causality. It
+// follows 64 of the writes that were seen at a time, each as one bit. Whatever lies between two operations in causality
+// does so in w.line too, so it is enough to follow them from the first of the writes to the last of their readers.
 func (w *witness) overwritten() error {
-	seen := slices.DeleteFunc(slices.Clone(w.saw), func(y int32) bool { return y < 0 })
-	sort.Slice(seen, func(i, j int) bool { return seen[i] < seen[j] })
-	seen = slices.Compact(seen)
+	n := w.view.N
+	index := make([]int, n)    // in w.line
+	lastSeen := make([]int, n) // by write: the index of the last operation that saw it, or 0
+	for i, x := range w.line {
+		index[x] = i
+		if y := w.saw[x]; y >= 0 {
+			lastSeen[y] = i
+		}
+	}
+	seen := slices.DeleteFunc(slices.Clone(w.line), func(y int32) bool { return lastSeen[y] == 0 })
+	bit := make([]uint64, n)
+	ofKey := make([]uint64, len(w.view.KeyName))
+	after := make([]uint64, n) // by operation: the writes in its causal past
+	over := make([]uint64, n)  // by operation: the writes that are overwritten in its causal past
 	for block := range slices.Chunk(seen, 64) {
-		bit, ofKey := map[int32]uint64{}, map[int32]uint64{}
+		last := 0
 		for i, y := range block {
 			bit[y] = 1 << i
 			ofKey[w.view.Key[y]] |= 1 << i
+			last = max(last, lastSeen[y])
 		}
-		after, over := make([]uint64, w.view.N), make([]uint64, w.view.N) // what comes before an operation, and what of it is overwritten before it
-		for _, x := range w.line {
+		stretch := w.line[index[block[0]] : last+1]
+		for _, x := range stretch {
 			for _, y := range w.causes(x) {
 				after[x] |= after[y] | bit[y]
 				over[x] |= over[y]
@@ -211,20 +223,33 @@ func (w *witness) overwritten() error {
 				return fmt.Errorf("%s saw %s, which was overwritten in its causal past", w.name(x), w.name(y))
 			}
 		}
+		for _, x := range stretch {
+			bit[x], after[x], over[x], ofKey[w.view.Key[x]] = 0, 0, 0, 0
+		}
 	}
 	return nil
 }
 
-// fromTheStart checks, for one key at a time, that who saw the initial value has
-// no write of the key in its causal past.
+// fromTheStart checks, for 64 keys at a time, that an operation which saw the initial value has no write of the key in
+// its causal past.
 func (w *witness) fromTheStart() error {
-	for key := range int32(len(w.view.KeyName)) {
-		written := make([]bool, w.view.N) // before an operation
+	written := make([]uint64, w.view.N) // by operation: the keys that are written in its causal past
+	for block := range int32(len(w.view.KeyName)+63) / 64 {
+		bitOfKey := func(x int32) uint64 {
+			if w.view.Key[x]/64 != block {
+				return 0
+			}
+			return 1 << (w.view.Key[x] % 64)
+		}
+		clear(written)
 		for _, x := range w.line {
 			for _, y := range w.causes(x) {
-				written[x] = written[x] || written[y] || w.write[y] >= 0 && w.view.Key[y] == key
+				written[x] |= written[y]
+				if w.write[y] >= 0 {
+					written[x] |= bitOfKey(y)
+				}
 			}
-			if w.saw[x] == initially && w.view.Key[x] == key && written[x] {
+			if w.saw[x] == initially && written[x]&bitOfKey(x) != 0 {
 				return fmt.Errorf("%s saw the initial value, but its key was written in its causal past", w.name(x))
 			}
 		}

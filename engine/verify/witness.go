@@ -29,10 +29,8 @@ import (
 // If extra is not nil, and the level lets a read see any of the last k versions, the order may instead have each read
 // at the version that it saw (spec.Verdict.ReadsByHints).
 //
-// The error says which operation fails and why. Every pair is checked for parts
-// of up to 3000 operations. Above that the level's own relation is still checked
-// exactly, in O(n log n); of extra, the adjacent pairs and a fixed sample are
-// checked.
+// The error says which operation fails and why. The level's own relation is checked exactly, in O(n log n). Of extra,
+// every pair is checked for parts of up to 3000 operations, and above that the adjacent pairs and a fixed sample.
 func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, order []int32) error {
 	d, err := leveldef.Define(level)
 	if err != nil {

@@ -668,7 +668,8 @@ func (v *verifier) bindAsChecked() (*spec.Subject, error) {
 	o := &v.options
 	s, err := v.Bind(o.Definitions.Model, o)
 	level, levelErr := definitions.Levels.Named(v.proof.Level)
-	if levelErr != nil || v.proof.LevelText != "" || err == nil && v.hasDigestOf(s) {
+	mayHaveRefusals := slices.ContainsFunc(v.Raw.OperationNames(), history.IsConditional) // a digest takes long
+	if !mayHaveRefusals || levelErr != nil || v.proof.LevelText != "" || err == nil && v.hasDigestOf(s) {
 		return s, err
 	}
 	if notices := v.DropRefusals(level, o); len(notices) == 0 { // there was nothing to drop

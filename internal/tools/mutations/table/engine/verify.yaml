@@ -167,29 +167,29 @@
   test: TestCompatProofs
   package: cmd
 
-- rule: No order leads through an operation that a witness leaves out.
+- rule: A short witness obeys the oracles in every pair.
   file: inorder.go
-  old: 'direct.Has(late, early)'
-  new: 'direct.Close().Has(late, early)'
-  test: TestWitness
+  old: 'return false, p.pairs(placed, p.extra)'
+  new: 'return false, nil'
+  test: TestOrderAgreesWithAllPairs
 
 - rule: Large histories keep their sessions.
   file: inorder.go
   old: 'last >= 0 && place[x] < place[last]'
   new: 'false'
-  test: TestManyOperations
+  test: TestOrderAgreesWithAllPairs
 
 - rule: Large histories keep real time.
   file: inorder.go
   old: 'ok && p.InTime(v, x, early)'
   new: 'false && ok && p.InTime(v, x, early)'
-  test: TestManyOperations
+  test: TestOrderAgreesWithAllPairs
 
 - rule: Of operations that real time treats alike the latest call counts.
   file: inorder.go
   old: '!ok || v.Call[x] > v.Call[old]'
   new: '!ok || v.Call[x] < v.Call[old]'
-  test: TestManyOperations
+  test: TestOrderAgreesWithAllPairs
 
 - rule: "Isolation: The verifier ignores what a core read from others."
   file: isolation.go
@@ -564,7 +564,7 @@
 
 - rule: The initial value is not overwritten in the causal past.
   file: weakwitness.go
-  old: 'if w.saw[x] == initially && w.view.Key[x] == key && written[x] {'
+  old: 'if w.saw[x] == initially && written[x]&bitOfKey(x) != 0 {'
   new: 'if false {'
   test: TestForgedWitnesses
 
