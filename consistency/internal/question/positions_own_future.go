@@ -6,6 +6,7 @@ package question
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
@@ -29,38 +30,41 @@ func (s *Subhistory) testOwnFuture(b budget.Budget, ops []int32) error {
 		var states []int32 // before each operation of the key; made at the first doubt
 		var model spec.Machine
 		// The reads since the last write see one state, which must do without the later writes of all their processes.
-		var ownFuture []int // indexes into ofKey
-		writesOf := map[int32][]int{}
-		latestOf := map[int32]int32{} // by process: the write so far that it called last
+		ownFuture := map[int]bool{}   // indexes into ofKey
+		writesOf := map[int32][]int{} // by process: the indexes of its writes so far, in the order of their calls
 		for i, op := range ofKey {
-			process := v.Process[op]
-			latest, hasWritten := latestOf[process]
+			writes := writesOf[v.Process[op]]
+			firstCalledFrom := func(time int64) int {
+				return sort.Search(len(writes), func(k int) bool { return v.Call[ofKey[writes[k]]] >= time })
+			}
 			if !v.Read[op] {
-				ownFuture = nil
-				writesOf[process] = append(writesOf[process], i)
-				if !hasWritten || v.Call[op] >= v.Call[latest] {
-					latestOf[process] = op
-				}
+				clear(ownFuture)
+				writesOf[v.Process[op]] = slices.Insert(writes, firstCalledFrom(v.Call[op]+1), i)
 				continue
 			}
-			if !hasWritten || !session.Precedes(op, latest) {
+			if len(writes) == 0 {
 				continue
 			}
-			for _, at := range writesOf[process] {
+			latest := ofKey[writes[len(writes)-1]]
+			if !session.Precedes(op, latest) {
+				continue
+			}
+			tested := len(ownFuture)
+			for _, at := range writes[firstCalledFrom(v.Call[op]):] {
 				if session.Precedes(op, ofKey[at]) {
-					ownFuture = append(ownFuture, at)
+					ownFuture[at] = true
 				}
+			}
+			if len(ownFuture) == tested { // an earlier read has shown that this state can do without them
+				continue
 			}
 			if model == nil {
 				model = spec.Deterministic(q.PlainMachines(b.Context(), v)())
-				states = statesAlong(b, model, model.Init(int32(key)), ofKey, nil)
+				states = statesAlong(b, model, model.Init(int32(key)), ofKey)
 			}
-			first := slices.Min(ownFuture)
-			isLeftOut := func(at int) bool { return slices.Contains(ownFuture, first+at) }
 			isSame := false
 			spec.Speculate(func() { // the model need not expect the states of another order
-				without := statesAlong(b, model, states[first], ofKey[first:i], isLeftOut)
-				isSame = without[len(without)-1] == states[i]
+				isSame = endsAlikeWithout(b, model, ofKey[:i], states, ownFuture)
 			})
 			if !isSame {
 				return &leftOpen{Reservation{
@@ -76,18 +80,34 @@ func (s *Subhistory) testOwnFuture(b budget.Budget, ops []int32) error {
 	return nil
 }
 
-// statesAlong returns the state before each of ops, and after the last. It skips the operations that are illegal, and
-// those whose indexes isLeftOut selects. isLeftOut may be nil.
-func statesAlong(b budget.Budget, model spec.Machine, state int32, ops []int32, isLeftOut func(int) bool) []int32 {
+// statesAlong returns the state before each of ops, and after the last. It skips the operations that are illegal.
+func statesAlong(b budget.Budget, model spec.Machine, state int32, ops []int32) []int32 {
 	states := []int32{state}
-	for i, op := range ops {
+	for _, op := range ops {
 		b.Check()
-		if isLeftOut == nil || !isLeftOut(i) {
-			if next, isLegal := model.Step(state, op); isLegal {
-				state = next
-			}
+		if next, isLegal := model.Step(state, op); isLegal {
+			state = next
 		}
 		states = append(states, state)
 	}
 	return states
+}
+
+// endsAlikeWithout reports whether ops lead to the same state without those whose indexes are in leftOut, of which there
+// must be some. states is the result of statesAlong.
+func endsAlikeWithout(b budget.Budget, model spec.Machine, ops, states []int32, leftOut map[int]bool) bool {
+	indexes := algo.SortedKeys(leftOut)
+	state := states[indexes[0]]
+	for i := indexes[0]; i < len(ops); i++ {
+		b.Check()
+		if !leftOut[i] {
+			if next, isLegal := model.Step(state, ops[i]); isLegal {
+				state = next
+			}
+		}
+		if i >= indexes[len(indexes)-1] && state == states[i+1] { // from here on, the two take the same steps
+			return true
+		}
+	}
+	return false
 }

@@ -38,8 +38,9 @@ func (s *Subhistory) WithWritesBeforeReads(ops []int32) []int32 {
 		if source.Positions == nil {
 			continue
 		}
-		writesOf := unplacedWrites(r, source, ops, isPendingWrite)
-		for log, groups := range splitPositions(r, source, ops, writesOf) {
+		isRead := plainReads(r.View, source)
+		writesOf := unplacedWrites(r, source, ops, isRead, isPendingWrite)
+		for log, groups := range splitPositions(r, source, ops, isRead, writesOf) {
 			for _, group := range groups {
 				first, last := extentOf(group, index)
 				for _, write := range writesOf[log] {

@@ -53,24 +53,28 @@ func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, op
 	v := r.View
 	mayChange := algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) })
 	// Most orders have no such write within a position, which shows without stepping the model.
-	if !maySplitPosition(v, source, ops, mayChange) ||
-		len(splitPositions(r, source, ops, unplacedWrites(r, source, ops, mayChange))) == 0 {
+	if !maySplitPosition(v, source, ops, mayChange) {
+		return -1, -1
+	}
+	isRead := plainReads(v, source)
+	if len(splitPositions(r, source, ops, isRead, unplacedWrites(r, source, ops, isRead, mayChange))) == 0 {
 		return -1, -1
 	}
 	changes := mayChange
 	spec.Speculate(func() { changes = s.changesIn(b, ops, mayChange) })
-	writesOf := unplacedWrites(r, source, ops, changes)
-	groupsOf := splitPositions(r, source, ops, writesOf)
+	writesOf := unplacedWrites(r, source, ops, isRead, changes)
+	groupsOf := splitPositions(r, source, ops, isRead, writesOf)
 	if len(groupsOf) == 0 {
 		return -1, -1
 	}
+	index := indexesIn(v, ops)
 	if uses := s.cellUses(b); uses != nil {
 		// One key holds all that transactions touch, so no rearrangement could move an attempt past any write.
-		index := indexesIn(v, ops)
 		for _, log := range algo.SortedKeys(groupsOf) {
+			isWrite := setOf(writesOf[log])
 			for i, group := range groupsOf[log] {
 				first, last := extentOf(group, index)
-				if write := writeBeforeAttempt(r, uses, ops[first:last+1], group, writesOf[log]); write >= 0 {
+				if write := writeBeforeAttempt(r, uses, ops[first:last+1], group, isWrite); write >= 0 {
 					return write, group.Reads[0]
 				}
 				groupsOf[log][i].Attempts = nil
@@ -80,7 +84,7 @@ func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, op
 			return -1, -1
 		}
 	}
-	rearrangements := views.NewRearrangements(b, r, ops, changes)
+	rearrangements := views.NewRearrangements(b, r, withinExtents(ops, index, groupsOf), changes)
 	// A write does not advance the position of another log, so it may well come between two reads there.
 	for _, log := range algo.SortedKeys(groupsOf) {
 		if write, read := rearrangements.WriteBetween(groupsOf[log], writesOf[log]); write >= 0 {
@@ -107,6 +111,34 @@ func extentOf(group views.SamePosition, index []int) (first, last int) {
 	return index[group.Reads[0]], last
 }
 
+// withinExtents returns the operations of an order that lie in the extent of some group. Only these can be forced between
+// two operations of a group, because whatever must follow an operation does follow it in the order.
+func withinExtents(ops []int32, index []int, groupsOf map[int32][]views.SamePosition) (within []int32) {
+	ends := make([]int, len(ops)) // by index: where the longest extent ends that starts there
+	for _, groups := range groupsOf {
+		for _, group := range groups {
+			first, last := extentOf(group, index)
+			ends[first] = max(ends[first], last+1)
+		}
+	}
+	end := 0
+	for i, op := range ops {
+		end = max(end, ends[i])
+		if i < end {
+			within = append(within, op)
+		}
+	}
+	return within
+}
+
+func setOf(ops []int32) map[int32]bool {
+	set := make(map[int32]bool, len(ops))
+	for _, op := range ops {
+		set[op] = true
+	}
+	return set
+}
+
 // cellUses returns the steps of the operations if those are transactions, and otherwise nil.
 func (s *Subhistory) cellUses(b budget.Budget) *spec.CellUses {
 	if !s.question.Subject.Transactional {
@@ -115,25 +147,27 @@ func (s *Subhistory) cellUses(b budget.Budget) *spec.CellUses {
 	return s.question.InterruptibleSubject(b.Context()).Transactions(b.Context(), s.Rules().View, nil)
 }
 
-// writeBeforeAttempt returns one of the writes that must follow a read of the group in the order ops, and that changes a
+// writeBeforeAttempt returns an unplaced write that must follow a read of the group in the order ops, and that changes a
 // cell which a later attempt of the group uses. It returns -1 if there is none.
-func writeBeforeAttempt(r *order.Rules, uses *spec.CellUses, ops []int32, group views.SamePosition, writes []int32) int32 {
+func writeBeforeAttempt(r *order.Rules, uses *spec.CellUses, ops []int32, group views.SamePosition,
+	isWrite map[int32]bool) int32 {
 	changesCellOf := func(write, other int32) bool {
 		return slices.ContainsFunc(uses.Steps[write], func(change spec.CellUse) bool {
 			usesCell := func(step spec.CellUse) bool { return step.Cell == change.Cell || step.Cell < 0 } // as a scan does
 			return change.Kind.Updates() && slices.ContainsFunc(uses.Steps[other], usesCell)
 		})
 	}
+	isRead, isAttempt := setOf(group.Reads), setOf(group.Attempts)
 	var readsSoFar, writesAfterRead []int32
 	for _, op := range ops {
 		switch {
-		case slices.Contains(group.Reads, op):
+		case isRead[op]:
 			readsSoFar = append(readsSoFar, op)
-		case slices.Contains(group.Attempts, op):
+		case isAttempt[op]:
 			if at := slices.IndexFunc(writesAfterRead, func(write int32) bool { return changesCellOf(write, op) }); at >= 0 {
 				return writesAfterRead[at]
 			}
-		case slices.Contains(writes, op):
+		case isWrite[op]:
 			precedesWrite := func(read int32) bool {
 				_, isOrdered := levels.Edge(r.Hard, read, op)
 				return isOrdered || changesCellOf(op, read)
@@ -183,6 +217,11 @@ func isPlainRead(v *history.View, source *order.Source, op int32) bool {
 	return v.Read[op] && source.IsExactRead(op) || isExcused(v, source, op)
 }
 
+// plainReads returns isPlainRead for every operation. Each answer asks the model, so callers keep them.
+func plainReads(v *history.View, source *order.Source) []bool {
+	return algo.Map(v.Positions(), func(op int32) bool { return isPlainRead(v, source, op) })
+}
+
 // changesIn returns a copy of mayChange without the operations that leave their key's state as it is in an order.
 func (s *Subhistory) changesIn(b budget.Budget, ops []int32, mayChange []bool) []bool {
 	v := s.Rules().View
@@ -203,9 +242,9 @@ func (s *Subhistory) changesIn(b budget.Budget, ops []int32, mayChange []bool) [
 	return changes
 }
 
-// unplacedWrites returns, for each log, the unplaced writes of an order that are known to be in that log. changes marks
-// the operations that count as writes.
-func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, changes []bool) map[int32][]int32 {
+// unplacedWrites returns, for each log, the unplaced writes of an order that are known to be in that log. isRead marks
+// the plain reads, and changes the operations that count as writes.
+func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, isRead, changes []bool) map[int32][]int32 {
 	v := r.View
 	within := source.Relation.(*order.Clock).Within
 	writesOf := map[int32][]int32{}
@@ -213,7 +252,7 @@ func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, changes [
 	for _, op := range slices.Backward(ops) {
 		log, _, hasPosition := source.PositionOf(op)
 		if !changes[op] {
-			if isPlainRead(v, source, op) {
+			if isRead[op] {
 				seenIn[v.Key[op]] = log
 			}
 			continue
@@ -237,7 +276,7 @@ func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, changes [
 // splitPositions returns, for each log, the operations of each position at which an order has one of the log's writes
 // between a plain read and a later one of them.
 func splitPositions(
-	r *order.Rules, source *order.Source, ops []int32, writesOf map[int32][]int32,
+	r *order.Rules, source *order.Source, ops []int32, isRead []bool, writesOf map[int32][]int32,
 ) map[int32][]views.SamePosition {
 	if len(writesOf) == 0 {
 		return nil
@@ -272,14 +311,13 @@ func splitPositions(
 		if group.Reads == nil {
 			writesBefore[at] = writesSoFar[log]
 		}
-		isRead := isPlainRead(v, source, op)
-		if isRead {
+		if isRead[op] {
 			group.Reads = append(group.Reads, op)
 		} else {
 			group.Attempts = append(group.Attempts, op)
 		}
 		groups[at] = group
-		if writesSoFar[log] > writesBefore[at] && (comparesReads || !isRead) {
+		if writesSoFar[log] > writesBefore[at] && (comparesReads || !isRead[op]) {
 			split = append(split, at)
 			writesBefore[at] = len(ops) // so that the position is listed only once
 		}

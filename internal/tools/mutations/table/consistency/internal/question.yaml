@@ -425,8 +425,8 @@
 
 - rule: It is a violation if an attempt to write saw a pending write that a read at its position lacks.
   file: positions_unplaced.go
-  old: '(comparesReads || !isRead) {'
-  new: 'comparesReads && isRead {'
+  old: '(comparesReads || !isRead[op]) {'
+  new: 'comparesReads && isRead[op] {'
   test: TestNoProofHidesAPendingWriteBeforeAnAttempt
   package: internal/pipeline/positions
 
