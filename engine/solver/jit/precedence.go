@@ -103,7 +103,8 @@ func (p *precedence) missing(w *window, last int32) (count int) {
 // releasedBy returns the operations that p held back until x was placed.
 func (p *precedence) releasedBy(w *window, x rank) []rank {
 	i := p.indexOf[x]
-	if i == 0 {
+	// A bound that allows for all sources holds nothing back, and would never end the scans below.
+	if i == 0 || p.mayMiss >= len(p.sources) {
 		return nil
 	}
 	// These are the operations that follow x, and now miss exactly as many predecessors as they may.

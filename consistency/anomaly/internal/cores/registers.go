@@ -41,8 +41,11 @@ func (e *Explorer) WithSources(seeds []int32) []int32 {
 	for _, x := range ops {
 		in[x] = true
 	}
+	// If any update may supply any other, as in a counter, each link of the chain scans them all. So give up once the
+	// links have cost more than a copy of the whole history.
+	leastLeft := e.work - leastWork/10 - OpWork*int64(e.View.N)
 	for i := 0; i < len(ops); i++ {
-		if e.Spent() {
+		if e.Spent() || e.work < leastLeft {
 			return e.withUpdates(seeds)
 		}
 		for _, w := range sources(ops[i]) {
@@ -64,6 +67,7 @@ func (e *Explorer) Sources(x int32) []int32 {
 	}
 	ops := e.Writers(x)
 	if e.SeesLatest {
+		e.Charge(int64(len(ops) / pairsPerUnit))
 		earlier := algo.Filter(ops, func(w int32) bool { return !e.Precedes(x, w) })
 		ops = e.NotBefore(earlier, e.LatestBefore(x, e.IsUpdate))
 		if len(ops) == 0 && e.Completed(x) && (len(earlier) > 0 || e.AcceptsInitial(x)) {
