@@ -1,11 +1,13 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -80,15 +82,29 @@ func (l lists) describe(s Tree[List[history.Value]]) string {
 }
 
 func listAppendText(in List[ListStep], out *List[ListStep]) string {
-	return txnText(in, out, func(step ListStep) (words string, reads bool) {
-		switch {
-		case step.Append:
-			return "append " + step.Elem.Label() + " to " + step.Key.Label(), false
-		case out != nil:
-			return "read " + step.Key.Label() + " = " + label(step.List), true
-		}
-		return "read " + step.Key.Label(), true
+	return txnText(cmp.Or(out, &in).Slice(), out != nil, func(s ListStep) (words string, reads bool) {
+		return listStepText(s.Append, s.Key, s.Elem, s.List.Slice(), out != nil), !s.Append
 	})
+}
+
+// recordedListText is listAppendText without the cost of making a List of each result. A proof needs the text of every
+// operation.
+func recordedListText(in history.Literal, out *history.Literal) string {
+	steps := listFormat.parse(nil, *cmp.Or(out, &in), out != nil)
+	return txnText(steps, out != nil, func(s spec.CellStep) (words string, reads bool) {
+		return listStepText(s.Kind.Updates(), s.Key, s.Value, s.List, out != nil), !s.Kind.Updates()
+	})
+}
+
+func listStepText(isAppend bool, key, elem history.Value, result []history.Value, isAnswered bool) string {
+	switch {
+	case isAppend:
+		return "append " + elem.Label() + " to " + key.Label()
+	case isAnswered:
+		labels := algo.Map(result[:min(len(result), maxShown+1)], history.Value.Label)
+		return "read " + key.Label() + " = " + listed("[", len(result), slices.Values(labels), " ", "]")
+	}
+	return "read " + key.Label()
 }
 
 func listAppendEntry() Entry {
@@ -111,8 +127,10 @@ func listAppendEntry() Entry {
 				return m, fmt.Errorf("want an array under %s, got %s", list.Key.Label(), decode.Brief(list.Value))
 			}
 		}
-		return asRecorded(listFormat, ListAppend(initial), func(s spec.CellStep, _ bool) ListStep {
+		m = asRecorded(listFormat, ListAppend(initial), func(s spec.CellStep, _ bool) ListStep {
 			return ListStep{Append: s.Kind.Updates(), Key: s.Key, Elem: s.Value, List: ListOf(s.List...)}
-		}), nil
+		})
+		m.Text = recordedListText
+		return m, nil
 	})
 }

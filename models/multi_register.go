@@ -128,7 +128,7 @@ func txnReadOnly(in List[Micro], out *List[Micro]) bool {
 }
 
 func (t txns) text(in List[Micro], out *List[Micro]) string {
-	return txnText(in, out, func(m Micro) (words string, reads bool) {
+	return txnText(cmp.Or(out, &in).Slice(), out != nil, func(m Micro) (words string, reads bool) {
 		switch {
 		case m.Write && t.adding != nil:
 			return "add " + m.Value.Label() + " to " + m.Key.Label(), false
@@ -142,12 +142,12 @@ func (t txns) text(in List[Micro], out *List[Micro]) string {
 }
 
 // txnText writes the steps of a transaction: those of out, if there is one.
-func txnText[T comparable](in List[T], out *List[T], step func(T) (words string, reads bool)) string {
+func txnText[T any](steps []T, isAnswered bool, step func(T) (words string, reads bool)) string {
 	var all []string
 	end := ""
-	for _, s := range cmp.Or(out, &in).Slice() {
+	for _, s := range steps {
 		words, reads := step(s)
-		if all = append(all, words); reads && out == nil {
+		if all = append(all, words); reads && !isAnswered {
 			end = " (no answer)"
 		}
 	}

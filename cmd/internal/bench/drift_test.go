@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"io"
 	"math"
 	"os"
@@ -48,7 +49,8 @@ type countedCost struct {
 type preparer func(ctx context.Context) (benchedCheck, error)
 
 // driftCases are the README's rows (see bench/tables) at a small size, the long register at its other two levels,
-// violations with their explanations, and a pass of transactions with all that precedes and follows its verdict.
+// violations with their explanations, passes of transactions with all that precedes and follows their verdicts, and a
+// history on which a test of hints could easily take quadratic time.
 func driftCases() map[string]preparer {
 	register := gen.Shape{Model: "register", Clients: 16, Ops: 2000}
 	long := gen.Shape{Model: "register", Clients: 16, Ops: 100_000}
@@ -71,6 +73,8 @@ func driftCases() map[string]preparer {
 		"counter, explained":               explained(counter, ""),
 		"transactions, explained":          explained(transactions, "strong-session-read-committed"),
 		"transactions, dry run":            dryRun(transactions),
+		"polls before an older write":      pollsBeforeOlderWrite,
+		"lists, with a proof":              proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
 	}
 }
 
@@ -123,6 +127,47 @@ func dryRun(s gen.Shape) preparer {
 			return &spec.Verdict{Kind: spec.Unknown}, err
 		}, err
 	}
+}
+
+// proved does the work of "pinyon check --proof" on a history that has been read.
+func proved(s gen.Shape) preparer {
+	s.Seed = 1
+	s.Reads = .5
+	return func(ctx context.Context) (benchedCheck, error) {
+		h, err := s.History()
+		return func() (*spec.Verdict, error) {
+			r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Budget: time.Hour})
+			if err != nil {
+				return nil, err
+			}
+			_, err = r.Proof()
+			return r.Report.Verdict, err
+		}, err
+	}
+}
+
+// pollsBeforeOlderWrite has a client that reads a register many times, and then writes it with an older timestamp. The
+// hints put that write before all the reads, so each of them must be shown to do without it.
+func pollsBeforeOlderWrite(ctx context.Context) (benchedCheck, error) {
+	const polls = 1000
+	file := bytes.NewBufferString(`{"pinyon":"history","version":1,"model":"register"}` + "\n")
+	add := func(process int, fields string, time, timestamp int) {
+		fmt.Fprintf(file, `{"process":%d,%s,"invoke":%d,"return":%d,"outcome":"ok","hints":{"commit_ts":%d}}`+"\n",
+			process, fields, 2*time, 2*time+1, timestamp)
+	}
+	add(0, `"f":"write","in":1`, 0, 10)
+	for i := range polls {
+		add(1, `"f":"read","out":1`, 1+i, 10)
+	}
+	add(1, `"f":"write","in":2`, 1+polls, 5)
+	return func() (*spec.Verdict, error) {
+		o := pinyon.Options{Stdin: file, Level: "monotonic-reads", Oracles: []string{"commit-order"}, Budget: time.Hour}
+		r, err := pinyon.CheckFile(ctx, "-", o)
+		if err != nil {
+			return nil, err
+		}
+		return r.Report.Verdict, nil
+	}, nil
 }
 
 func stockBehindReplicas(ctx context.Context) (benchedCheck, error) {
