@@ -108,7 +108,10 @@ func startProxy(t *testing.T, pinyon string, s server) *proxy {
 func (p *proxy) steps() (text string, second dbproxy.Statement) {
 	var steps []string
 	for _, s := range must(p.Log(0, 0, nil)) {
-		name := strings.TrimPrefix(strings.Join(s.Names, " "), "redis:")
+		name := strings.Join(s.Names, " ")
+		if s.IsRedis { // its names are hashes, but the text shows a key that has no id
+			_, name, _ = strings.Cut(s.Text, " ")
+		}
 		switch {
 		case s.IsCommit && len(steps) > 0:
 			steps = append(steps, "commit")
