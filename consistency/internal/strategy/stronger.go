@@ -148,6 +148,9 @@ func (c *checker) levelsBeforeAsked() int {
 		if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil || c.question.Ordered != nil {
 			return 0 // a refusal must not get lost if the time runs out, and exact positions need no search
 		}
+		if c.level.Evidence&views.Saw == 0 {
+			return 2 // the view of each process is a search of its own, and one order serves them all
+		}
 		return 1
 	case len(c.opts.Oracles) > 0:
 		return 0 // hints usually give the order away
