@@ -1,6 +1,6 @@
 package history
 
-// This file is a fast path for JSON arrays, such as the transaction [["r", 1, null], ["w", 2, 5]]. Most arrays in
+// This file is a fast path for JSON objects and arrays, such as the transaction [["r", 1, null], ["w", 2, 5]]. Most in
 // a history are already almost canonical, so they can be checked and copied into a Literal without making a Value
 // of each part. On anything unusual, including an error, these functions give up, and the general parser in
 // json.go takes over.
@@ -15,11 +15,14 @@ func ParseLiteral(text string) (Literal, error) {
 	if l, next := plainArray(text, 0); l != "" && next == len(text) {
 		return l, nil
 	}
+	if object, next := appendPlainObject(make([]byte, 0, 512), text, 0, 0); next == len(text) {
+		return Literal(object), nil
+	}
 	v, err := ParseValue(text)
 	return v.Literal(), err
 }
 
-// maxPlainDepth is how deeply the arrays of plainArray may be nested.
+// maxPlainDepth is how deeply the arrays and objects of this file may be nested.
 const maxPlainDepth = 6
 
 // plainArray returns the array at s[at] as a Literal, and the offset after it. The text must be canonical, except
@@ -43,7 +46,7 @@ func plainArray(s string, at int) (l Literal, next int) {
 		case at > opened && at < len(s) && s[at] == ']':
 		// An object, unless it starts with {"$ as the tagged values of EDN do.
 		case at+2 < len(s) && s[at] == '{' && s[at+2] != '$':
-			b, at = appendPlainObject(append(b, s[from:at]...), s, at)
+			b, at = appendPlainObject(append(b, s[from:at]...), s, at, depth)
 			from = at
 		default:
 			at = plainAtom(s, at)
@@ -70,9 +73,12 @@ func plainArray(s string, at int) (l Literal, next int) {
 }
 
 // appendPlainObject appends the object at s[at] to b as canonical text, and returns the offset after it. The
-// object must have at most 8 members, whose values plainAtom accepts, like the range of a scan: {"from": 1, "to":
-// 9}. Otherwise next is -1.
-func appendPlainObject(b []byte, s string, at int) (text []byte, next int) {
+// object must have at most 8 members, whose values plainAtom accepts or are such objects, like the range of a scan:
+// {"from": 1, "to": 9}. Otherwise next is -1. depth counts the arrays and objects around it.
+func appendPlainObject(b []byte, s string, at, depth int) (text []byte, next int) {
+	if at+1 >= len(s) || s[at] != '{' || depth > maxPlainDepth {
+		return b, -1
+	}
 	// skipPast returns the offset after the byte mark at s[at] and after one optional space, or -1.
 	skipPast := func(at int, mark byte) int {
 		if at < 0 || at+1 >= len(s) || s[at] != mark {
@@ -97,11 +103,18 @@ func appendPlainObject(b []byte, s string, at int) (text []byte, next int) {
 		if value < 0 {
 			return b, -1
 		}
-		at = plainAtom(s, value)
+		var member string
+		if at = plainAtom(s, value); at >= 0 {
+			member = s[value:at]
+		} else {
+			var inner []byte
+			inner, at = appendPlainObject(nil, s, value, depth+1)
+			member = string(inner)
+		}
 		if at < 0 || at == len(s) {
 			return b, -1
 		}
-		members = append(members, [2]string{s[name:colon], s[value:at]})
+		members = append(members, [2]string{s[name:colon], member})
 	}
 	slices.SortFunc(members, func(x, y [2]string) int { return strings.Compare(x[0], y[0]) })
 	b = append(b, '{')

@@ -189,3 +189,14 @@ func (l Literal) Members() iter.Seq2[Literal, Literal] {
 		}
 	}
 }
+
+// Get returns the member of an object or map with the string key name, or "".
+func (l Literal) Get(name string) Literal {
+	quoted := appendQuoted(make([]byte, 0, 32), name)
+	for key, value := range l.Members() {
+		if string(key) == string(quoted) {
+			return value
+		}
+	}
+	return ""
+}

@@ -346,13 +346,10 @@ func (v Value) Members() (ms []Member, ok bool) {
 
 // Get returns the member of an object with the string key name, or Absent.
 func (v Value) Get(name string) Value {
-	ms, _ := v.Members()
-	for _, m := range ms {
-		if m.Key == String(name) {
-			return m.Value
-		}
+	if kind := v.Kind(); kind != KindObject && kind != KindMap {
+		return Absent
 	}
-	return Absent
+	return v.Literal().Get(name).Value()
 }
 
 // Label returns v as people write it: a string without its quotes where no

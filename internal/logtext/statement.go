@@ -77,14 +77,14 @@ var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one co
 // ParseStatement splits a statement. parameters are the values of its placeholders, such as ?, $1 and :id.
 func ParseStatement(text string, parameters []Part) (Statement, error) {
 	text = strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(bind(text, parameters)), ";"))
-	words := patterns()["word"].FindAllString(text, -1)
+	words := wordsOf(text)
 	if len(words) == 0 {
 		return Statement{}, errors.New("it is empty")
 	}
 	verb := strings.ToLower(words[0])
 	lower := strings.ToLower(strings.Join(words, " "))
 	switch {
-	case slices.Contains(strings.Fields("begin start commit end rollback abort savepoint"), verb),
+	case slices.Contains([]string{"begin", "start", "commit", "end", "rollback", "abort", "savepoint"}, verb),
 		strings.HasPrefix(lower, "release savepoint"), verb == "set" && strings.Contains(lower, " transaction "):
 		return Statement{Verb: lower}, nil
 	case verb == "select", verb == "update", verb == "insert", strings.HasPrefix(lower, verb+" into "),
@@ -97,6 +97,19 @@ func ParseStatement(text string, parameters []Part) (Statement, error) {
 		return Statement{}, errors.New("a command can have only a key and a value")
 	}
 	return Statement{Verb: verb, Arguments: words[1:]}, nil
+}
+
+// hasSingleSpaces reports whether the only white space in a text is single spaces.
+func hasSingleSpaces(text string) bool {
+	return !strings.ContainsAny(text, "\t\n\f\r") && !strings.Contains(text, "  ")
+}
+
+// wordsOf splits a text at white space outside quotes.
+func wordsOf(text string) []string {
+	if hasSingleSpaces(text) && !strings.ContainsAny(text, `"'`) { // the pattern is ten times slower
+		return strings.FieldsFunc(text, func(r rune) bool { return r == ' ' })
+	}
+	return patterns()["word"].FindAllString(text, -1)
 }
 
 // bind replaces the placeholders outside quotes with their parameters.
@@ -131,6 +144,9 @@ func bind(text string, parameters []Part) string {
 
 // singleSpaces replaces each run of white space outside quotes with one space.
 func singleSpaces(text string) string {
+	if hasSingleSpaces(text) {
+		return text
+	}
 	return patterns()["space"].ReplaceAllStringFunc(text, func(match string) string {
 		if match[0] == '\'' {
 			return match

@@ -65,7 +65,7 @@ type dbcopReader struct {
 
 // readDbcop is the reader of the format dbcop. Each session becomes a process, and each transaction an operation.
 func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &dbcopReader{jsonRows: jsonRows{src: src, end: len(src.text)}}
+	r := &dbcopReader{jsonRows: jsonRows{src: src, end: len(src.text), isLazy: true}}
 	read := r.readJSON
 	if dbcopTextStart().MatchString(phrase.FirstLine(afterComments(src.text))) {
 		read = r.readText
@@ -209,12 +209,13 @@ func (r *dbcopReader) transaction(session int) error {
 		return err
 	}
 	txn := dbcopTransaction{session: session, line: r.src.line(start)}
-	var events []history.Value
+	var events history.Cursor
 	var hasEvents, hasOutcome bool
 	for _, field := range fields {
 		switch field.key {
 		case "events":
-			events, hasEvents = field.value.Elems()
+			events = field.literal.Cursor()
+			hasEvents = events.Enter()
 		case "committed", "success":
 			txn.committed, hasOutcome = field.value.Bool()
 		}
@@ -222,14 +223,15 @@ func (r *dbcopReader) transaction(session int) error {
 	if !hasEvents || !hasOutcome {
 		return r.src.errorAt(start, `a transaction of dbcop needs a list "events", and true or false for "committed"`)
 	}
-	for _, event := range events {
+	for events.More() {
+		event := events.Literal()
 		step, ok := dbcopStepOf(event)
-		success := cmp.Or(event.Get("success"), history.True)
+		success := cmp.Or(event.Get("success").Value(), history.True)
 		succeeded, isFlag := history.FlagOf(success)
 		succeeded = succeeded || success == history.Null // null says as little as a missing field
 		if !ok || !isFlag {
 			return r.src.errorAt(start, `invalid event %s; expected {"Read": {"variable": 1, "version": 2}}, `+
-				`or the same with "Write"`, orNone(event.Text()))
+				`or the same with "Write"`, orNone(string(event)))
 		}
 		if succeeded {
 			txn.steps = append(txn.steps, step)
@@ -240,16 +242,19 @@ func (r *dbcopReader) transaction(session int) error {
 }
 
 // dbcopStepOf parses an event in the new form, which has one member, or in the old form.
-func dbcopStepOf(event history.Value) (step dbcopStep, ok bool) {
-	members, _ := event.Members()
-	if len(members) == 1 {
-		verb := fName(members[0].Key)
-		access := members[0].Value
-		step = dbcopStep{write: verb == "Write", key: access.Get("variable"), value: access.Get("version")}
+func dbcopStepOf(event history.Literal) (step dbcopStep, ok bool) {
+	var name, access history.Literal
+	count := 0
+	for name, access = range event.Members() {
+		count++
+	}
+	if count == 1 {
+		verb := fName(name.Value())
+		step = dbcopStep{write: verb == "Write", key: access.Get("variable").Value(), value: access.Get("version").Value()}
 		ok = verb == "Write" || verb == "Read"
 	} else {
-		step = dbcopStep{key: event.Get("variable"), value: event.Get("value")}
-		step.write, ok = event.Get("write").Bool()
+		step = dbcopStep{key: event.Get("variable").Value(), value: event.Get("value").Value()}
+		step.write, ok = event.Get("write").Value().Bool()
 	}
 	return step, ok && step.key != history.Absent && step.value != history.Absent
 }

@@ -34,7 +34,7 @@ type entry struct {
 	src   string // the value as it was written
 	at    int
 
-	literal history.Literal // the :value of a Jepsen event, in place of value
+	literal history.Literal // in place of value: the :value of a Jepsen event, or see jsonRows.isLazy
 }
 
 func newEDN(text string) *edn {
@@ -249,7 +249,7 @@ func (r *edn) entry(keyAt int) (err error) {
 	r.es = append(r.es, entry{})
 	e, valueAt := &r.es[len(r.es)-1], r.at
 	if key == "value" {
-		e.literal, err = r.literal()
+		e.literal, err = r.literal(1)
 	} else if n, end, ok := plainInt(r.s, r.at); ok {
 		e.value, r.at = history.Int(n), end
 	} else {

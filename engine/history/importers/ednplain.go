@@ -14,15 +14,23 @@ import (
 	"pinyon/engine/history"
 )
 
-// literal reads the next value, which is a field of an event, as a Literal. The result may be a substring of the
-// text.
-func (r *edn) literal() (history.Literal, error) {
+// parseEDNLiteral is ParseEDN for a Literal, which may be a substring of the text.
+func parseEDNLiteral(text string) (history.Literal, error) {
+	r := edn{s: text, buf: make([]byte, 0, 32)}
+	if l, end := r.plainLiteral(); l != "" && end == len(text) {
+		return l, nil
+	}
+	v, err := ParseEDN(text)
+	return v.Literal(), err
+}
+
+// literal is value for a Literal, which may be a substring of the text.
+func (r *edn) literal(depth int) (history.Literal, error) {
 	if l, end := r.plainLiteral(); l != "" {
 		r.at = end
 		return l, nil
 	}
-	// Use the general parser. The nesting depth is 1, inside the map of the event.
-	v, err := r.value(1)
+	v, err := r.value(depth)
 	return v.Literal(), err
 }
 

@@ -45,6 +45,7 @@ func WriteEDN(w io.Writer, h *history.Raw) error {
 
 func writeMaps(w io.Writer, h *history.Records) error {
 	e := &ednWriter{h: h, w: bufio.NewWriterSize(w, 1<<16), names: map[string]string{}}
+	e.keys = map[string]history.Value{}
 	if h.Order == history.ByLine && h.Origins == nil && len(h.Ops) > 0 {
 		return &history.Error{Path: h.Path, Msg: "cannot order by file: the operations have no line numbers"}
 	}
@@ -93,7 +94,8 @@ type ednWriter struct {
 	h          *history.Records
 	w          *bufio.Writer
 	b          []byte
-	names      map[string]string // of operations and hints, as they are written
+	names      map[string]string        // of operations and hints, as they are written
+	keys       map[string]history.Value // by label
 
 	processes []string // by Op.Process: :process, and its name where that is another
 	nemesis   string   // the process of notes
@@ -178,17 +180,18 @@ func (e *ednWriter) decideKeys() {
 		return // each key stands in its own field
 	}
 	var t keyTally
+	var unplaced event // no message names it
 	for i := range e.h.Ops {
 		op := &e.h.Ops[i]
 		call, _ := e.values(op)
-		t.add(callShape(e.operations.resolve(op.F).kind, call.Literal()), &event{})
+		t.add(callShape(e.operations.resolve(op.F).kind, e.withKey(op, call)), &unplaced)
 	}
 	keyed, plain := t.first[onlyKeyed] != nil, t.first[onlyPlain] != nil
 	e.marked = t.undecided() || keyed != e.tuples || keyed && plain
 }
 
 // values returns the :value of an operation's call and, if it was ok, of its
-// completion, as the rules of settle read them. Absent: none.
+// completion, as the rules of settle read them: without the key of a tuple. Absent: none.
 func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	call, done = op.In, op.Out
 	name := e.operations.resolve(op.F)
@@ -208,18 +211,27 @@ func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 		done = call
 	}
 	if e.tuples {
-		key := history.ParseLabel(op.Key)
-		call, done = history.Array(key, orNull(call)), history.Array(key, orNull(done))
+		return orNull(call), orNull(done)
 	}
 	return call, done
 }
 
 func orNull(v history.Value) history.Value { return cmp.Or(v, history.Null) }
 
-// untuple is what a reader takes off a tuple.
-func (e *ednWriter) untuple(v history.Value) history.Literal {
+// key returns the key of an operation.
+func (e *ednWriter) key(op *rawOp) history.Value {
+	key, known := e.keys[op.Key]
+	if !known {
+		key = history.ParseLabel(op.Key)
+		e.keys[op.Key] = key
+	}
+	return key
+}
+
+// withKey returns one of the values of an operation as it is written: in a tuple, if keys are.
+func (e *ednWriter) withKey(op *rawOp, v history.Value) history.Literal {
 	if e.tuples {
-		return split(v.Literal()).value
+		return "[" + e.key(op).Literal() + "," + v.Literal() + "]"
 	}
 	return v.Literal()
 }
@@ -249,6 +261,21 @@ func (e *ednWriter) value(v history.Value) {
 	}
 }
 
+// valueOf writes one of the values of an operation.
+func (e *ednWriter) valueOf(op *rawOp, v history.Value) {
+	if !e.tuples {
+		e.value(v)
+		return
+	}
+	// This is ednText without the cost of making a Value of each tuple.
+	tuple := e.withKey(op, v)
+	text := "[" + e.key(op).EDN() + " " + v.EDN() + "]"
+	if back, err := parseEDNLiteral(text); err != nil || back != tuple {
+		text = ednText(tuple.Value())
+	}
+	e.field(":value", text)
+}
+
 func (e *ednWriter) note(k int, n *history.Note) {
 	e.start(k, n.From, ":info", ":"+e.nemesis, n.Name)
 	e.value(n.Detail)
@@ -268,7 +295,7 @@ func (e *ednWriter) event(k int, line ednLine) {
 		e.completion(k, int(line.index), call, done)
 	} else {
 		e.start(k, op.Invoke, ":invoke", e.processes[op.Process], op.F)
-		e.value(call)
+		e.valueOf(op, call)
 		if got := e.readInput(op, call, done); got != op.In && op.In == history.Absent {
 			e.own("no-in", history.True)
 		} else if got != op.In {
@@ -283,7 +310,7 @@ func (e *ednWriter) event(k int, line ednLine) {
 		e.invoked++
 	}
 	if op.Key != "" && !e.tuples {
-		e.own("key", history.ParseLabel(op.Key))
+		e.own("key", e.key(op))
 	}
 }
 
@@ -291,13 +318,13 @@ func (e *ednWriter) event(k int, line ednLine) {
 // completion; where the two would disagree, one that is not the operation's.
 func (e *ednWriter) readInput(op *rawOp, call, done history.Value) history.Value {
 	name := e.operations.resolve(op.F)
-	in := name.input(e.untuple(call)).Value()
-	_, keepsCall := name.settle(e.untuple(call), e.untuple(done))
-	if op.Outcome == history.OK && name.repeatsAnswer(e.untuple(call), e.untuple(done)) {
+	in := name.input(call.Literal()).Value()
+	_, keepsCall := name.settle(call.Literal(), done.Literal())
+	if op.Outcome == history.OK && name.repeatsAnswer(call.Literal(), done.Literal()) {
 		return history.Absent
 	}
 	if keepsCall && op.Outcome == history.OK && in == op.In {
-		return e.untuple(call).Value()
+		return call
 	}
 	return in
 }
@@ -309,13 +336,13 @@ func (e *ednWriter) completion(k, i int, call, done history.Value) {
 		at = e.time // nobody knows when
 	}
 	e.start(k, at, kind, e.processes[op.Process], op.F)
-	e.value(done)
+	e.valueOf(op, done)
 	e.hints(op)
 	if op.Error != "" {
 		e.field(":error", ednError(op.Error))
 	}
 	if op.Outcome == history.OK {
-		got, _ := e.operations.resolve(op.F).settle(e.untuple(call), e.untuple(done))
+		got, _ := e.operations.resolve(op.F).settle(call.Literal(), done.Literal())
 		switch {
 		case got == op.Out.Literal():
 		case op.Out == history.Absent:
@@ -329,7 +356,7 @@ func (e *ednWriter) completion(k, i int, call, done history.Value) {
 		if e.h.Origins != nil {
 			want = e.h.Origins[i].Refused
 		}
-		if looks := op.Error == "" && orNull(done) != history.Null; looks != want {
+		if looks := op.Error == "" && (e.tuples || orNull(done) != history.Null); looks != want {
 			e.own("refused", history.Bool(want))
 		}
 	}

@@ -187,6 +187,14 @@ func (e *entry) val() history.Value {
 	return e.value
 }
 
+// lit is val as a Literal.
+func (e *entry) lit() history.Literal {
+	if e.literal != "" {
+		return e.literal
+	}
+	return e.value.Literal()
+}
+
 // errorText is what an :error says: a string without quotes, anything else as
 // it was written.
 func errorText(e entry) string {

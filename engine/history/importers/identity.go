@@ -3,11 +3,11 @@ package importers
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // Java prints an object that has no text of its own as its class and where it
@@ -18,8 +18,8 @@ import (
 
 var (
 	// Arrays, and classes with their package: an address as ann@cafe is none.
-	javaIdentity  = regexp.MustCompile(`^(\[+([BCDFIJSZ]|L[\w.$]+;)|([\w$]+\.)+[A-Z][\w$]*)@[0-9a-f]{1,8}$`)
-	otherIdentity = regexp.MustCompile(`^<.* (object )?at 0x[0-9a-fA-F]+>$|^\[object \w+\]$|^#<[\w.$]+@[0-9a-f]+(: .*)?>$`)
+	javaIdentity  = lazyregexp.New(`^(\[+([BCDFIJSZ]|L[\w.$]+;)|([\w$]+\.)+[A-Z][\w$]*)@[0-9a-f]{1,8}$`)
+	otherIdentity = lazyregexp.New(`^<.* (object )?at 0x[0-9a-fA-F]+>$|^\[object \w+\]$|^#<[\w.$]+@[0-9a-f]+(: .*)?>$`)
 )
 
 // mayHoldIdentity is a quick test, since it sees every value.
@@ -60,7 +60,7 @@ func (b *builder) checkObjects() error {
 func withoutIdentity(v history.Value) (same, identity history.Value) {
 	switch v.Kind() {
 	case history.KindString:
-		if s, _ := v.Str(); javaIdentity.MatchString(s) || otherIdentity.MatchString(s) {
+		if s, _ := v.Str(); javaIdentity().MatchString(s) || otherIdentity().MatchString(s) {
 			return v, v
 		}
 	case history.KindArray, history.KindSet:

@@ -16,6 +16,10 @@ type jsonRows struct {
 	src *source
 	at  int
 	end int // where the text to read ends
+	// isLazy leaves the objects and arrays in fields as entry.literal, for a caller that wants only parts of them.
+	// That caller must not keep the list of fields, which is reused for the next object.
+	isLazy bool
+	fields []entry
 }
 
 func jsonSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
@@ -42,7 +46,10 @@ func (r *jsonRows) object() ([]entry, error) {
 		return nil, r.src.errorAt(r.at, "expected a JSON object")
 	}
 	r.at++
-	es := make([]entry, 0, 8)
+	if !r.isLazy || r.fields == nil {
+		r.fields = make([]entry, 0, 8)
+	}
+	es := r.fields[:0]
 	for c := r.next(); c != '}'; c = r.next() {
 		if len(es) > 0 {
 			if c != ',' {
@@ -88,7 +95,14 @@ func (r *jsonRows) field(start int) (e entry, err error) {
 		return e, r.unclosed(start, "expected ':'")
 	}
 	r.at++
-	r.skip()
+	if c := r.next(); r.isLazy && (c == '{' || c == '[') {
+		e.src = r.src.text[r.at:r.extent()]
+		if literal, err := history.ParseLiteral(e.src); err == nil { // otherwise parseField may yet accept it
+			e.literal = literal
+			r.at += len(e.src)
+			return e, nil
+		}
+	}
 	if e.key == "value" && r.src.format == "elle-json" {
 		e.literal, e.src, err = nextJSON(r, history.ParseLiteral)
 	} else {
@@ -157,8 +171,17 @@ func (r *jsonRows) extent() int {
 
 // objects calls visit with each JSON object of the source: one after another,
 // or the elements of one array.
-func (s *source) objects(visit func(es []entry, at int) error) (err error) {
-	r := &jsonRows{src: s, end: len(s.text)}
+func (s *source) objects(visit func(es []entry, at int) error) error {
+	return (&jsonRows{src: s, end: len(s.text)}).objects(visit)
+}
+
+// lazyObjects is objects with jsonRows.isLazy.
+func (s *source) lazyObjects(visit func(es []entry, at int) error) error {
+	return (&jsonRows{src: s, end: len(s.text), isLazy: true}).objects(visit)
+}
+
+func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
+	s := r.src
 	if s.layout.rowsAt != nil {
 		if s.besideRows, err = r.enter(s.layout.rowsAt); err != nil {
 			return err

@@ -120,22 +120,28 @@ func (l *logLine) event(src *source, line int32) (event, error) {
 	if !l.complete {
 		return ev, src.errorOn(line, "an operation needs the columns process, type, f and value")
 	}
-	var err error
-	if ev.process, err = ParseEDN(l.process); err != nil || !processName(l.process) {
+	process, err := parseEDNLiteral(l.process)
+	ev.process = process.Value()
+	if err != nil || !processName(l.process) {
 		return ev, src.errorOn(line, "%q is not a process: expected a number or a keyword before :%s", l.process, l.kind)
 	}
-	f, err := ParseEDN(l.f)
-	if k := f.Kind(); err != nil || k != history.KindKeyword && k != history.KindString && k != history.KindArray && f != history.Null {
+	f, err := parseEDNLiteral(l.f)
+	if k := f.Kind(); err != nil || k != history.KindKeyword && k != history.KindString && k != history.KindArray && f != history.NullLiteral {
 		return ev, src.errorOn(line, "%q is not an operation name: expected a keyword after :%s", l.f, l.kind)
 	}
-	ev.f = fName(f)
+	cursor := f.Cursor()
+	name, isName := cursor.Name()
+	if !isName {
+		name = fName(f.Value())
+	}
+	ev.f = name
 	l.value(src, &ev)
 	return ev, nil
 }
 
 // logColumns are the columns of a line that follow the name of the operation.
 type logColumns struct {
-	value     history.Value
+	value     history.Literal
 	valueText string
 	malformed error // why valueText cannot be read, or nil
 	errorText string
@@ -150,11 +156,11 @@ func (l *logLine) cutValue(rest string) logColumns {
 		c.valueText, c.errorText, _ = strings.Cut(rest, "\t")
 		c.valueText = strings.TrimSpace(c.valueText)
 		if c.valueText != "" {
-			c.value, c.malformed = ParseEDN(c.valueText)
+			c.value, c.malformed = parseEDNLiteral(c.valueText)
 		}
 	} else if rest != "" {
 		r := newEDN(rest)
-		c.value, c.malformed = r.value(0)
+		c.value, c.malformed = r.literal(0)
 		if c.malformed == nil {
 			c.valueText = rest[:r.at]
 			c.errorText = rest[r.at:]
@@ -183,7 +189,7 @@ func (l *logLine) cutColumns() logColumns {
 // notes, and is an error for clients.
 func (l *logLine) value(src *source, ev *event) {
 	c := l.cutColumns()
-	ev.value = c.value.Literal()
+	ev.value = c.value
 	if c.errorText != "" {
 		ev.say().err = c.errorText
 	}

@@ -42,7 +42,7 @@ func readPorcupine(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		return nil, &history.Error{Path: src.path, Msg: "the format table needs a mapping: --map process=client,f=op,in=value,invoke=start,return=end"}
 	}
 	p := &porcupineFields{src: src}
-	if err := src.objects(p.see); err != nil {
+	if err := src.lazyObjects(p.see); err != nil {
 		return nil, err
 	}
 	mapping, err := p.mapping()
@@ -73,13 +73,13 @@ func (p *porcupineFields) see(es []entry, _ int) error {
 	for _, e := range es {
 		switch e.key {
 		case "Input":
-			p.in = addFields(p.in, e.value, nil)
-			if op := e.value.Get(pick(p.in, opNames...)); p.code == history.Absent && op.Kind() != history.KindString && p.src.ops[op.Text()] == "" {
-				p.code = op
+			p.in = addFields(p.in, e.lit(), nil)
+			if op := e.lit().Get(pick(p.in, opNames...)); p.code == history.Absent && op.Kind() != history.KindString && p.src.ops[string(op)] == "" {
+				p.code = op.Value()
 			}
 		case "Output":
-			p.out, p.allOut = addFields(p.out, e.value, saysSuccess), addFields(p.allOut, e.value, nil)
-			p.plainOut = p.plainOut || e.value != history.Null && e.value.Kind() != history.KindObject
+			p.out, p.allOut = addFields(p.out, e.lit(), saysSuccess), addFields(p.allOut, e.lit(), nil)
+			p.plainOut = p.plainOut || e.value != history.Null && e.lit().Kind() != history.KindObject
 		case "ClientId":
 			p.clients = p.clients || e.val() != history.Int(0)
 		case "Call":
@@ -95,10 +95,10 @@ func (p *porcupineFields) see(es []entry, _ int) error {
 }
 
 // addFields adds the names of the fields of v to a list, except those to skip.
-func addFields(list []string, v history.Value, skip func(string, history.Value) bool) []string {
-	members, _ := v.Members()
-	for _, m := range members {
-		if name, _ := m.Key.Str(); !slices.Contains(list, name) && (skip == nil || !skip(name, m.Value)) {
+func addFields(list []string, v history.Literal, skip func(string, history.Value) bool) []string {
+	for key, value := range v.Members() {
+		cursor := key.Cursor()
+		if name, _ := cursor.Name(); !slices.Contains(list, name) && (skip == nil || !skip(name, value.Value())) {
 			list = append(list, name)
 		}
 	}

@@ -408,7 +408,7 @@ func (r *tableReader) isNull(c cell, name string, several bool) bool {
 	if c.text == "" && (c.v == history.Absent || c.v == history.String("")) && (several || name != "in" && name != "out") {
 		return false
 	}
-	return r.m.words["nil"] != nil && r.m.word(c.text, "nil") != ""
+	return slices.ContainsFunc(r.m.words["nil"], func(word string) bool { return strings.EqualFold(word, c.text) })
 }
 
 // common reads what operations and invocations share.

@@ -2,24 +2,25 @@ package importers
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"pinyon/internal/lazyregexp"
 )
 
 var (
 	// dateForm is a date in numbers, and what follows it.
-	dateForm = regexp.MustCompile(`^([0-9]{1,4})([-/.])([0-9]{1,2})([-/.])([0-9]{1,4})(?:[T ,]+(.+))?$`)
+	dateForm = lazyregexp.New(`^([0-9]{1,4})([-/.])([0-9]{1,2})([-/.])([0-9]{1,4})(?:[T ,]+(.+))?$`)
 	// ofDayForm is a time of day: hour, minute, second, fraction, half of the day,
 	// and a zone.
-	ofDayForm = regexp.MustCompile(`^([0-9]{1,2}):([0-9]{2})(?::([0-9]{2})(?:[.,]([0-9]+))?)?(?: ?([AaPp])\.?[Mm]\.?)?(?: ?([+-][0-9]{2}:?(?:[0-9]{2})?|[A-Za-z]{1,5}))?(?: [A-Z]{1,5})?$`)
+	ofDayForm = lazyregexp.New(`^([0-9]{1,2}):([0-9]{2})(?::([0-9]{2})(?:[.,]([0-9]+))?)?(?: ?([AaPp])\.?[Mm]\.?)?(?: ?([+-][0-9]{2}:?(?:[0-9]{2})?|[A-Za-z]{1,5}))?(?: [A-Z]{1,5})?$`)
 	// secondsForm finds the seconds in a date or a time of day, and gives their fraction.
-	secondsForm = regexp.MustCompile(`[0-9](?::[0-9]{2}){2,}(?:[.,]([0-9]+))?`)
+	secondsForm = lazyregexp.New(`[0-9](?::[0-9]{2}){2,}(?:[.,]([0-9]+))?`)
 	// afterDate is what Go and Java write behind a date: a clock of the machine and
 	// the name of a place.
-	afterDate = regexp.MustCompile(` m=[+-][0-9.]+$|\[[A-Za-z/_+-]+\]$`)
-	weekday   = regexp.MustCompile(`^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? +`)
+	afterDate = lazyregexp.New(` m=[+-][0-9.]+$|\[[A-Za-z/_+-]+\]$`)
+	weekday   = lazyregexp.New(`^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? +`)
 )
 
 // namedMonths are the usual dates with a name for the month.
@@ -29,12 +30,35 @@ var namedMonths = []string{
 	"Jan _2 15:04:05 MST 2006", "Jan _2 15:04:05 -0700 2006",
 }
 
+// parseISODate is a shortcut for parseDate without patterns. It takes the usual form, such as 2020-05-13T10:57:38.07Z,
+// also with a space for the T, and with an offset or without a zone.
+func parseISODate(text string) (ns int64, way string, ok bool) {
+	const dateEnd, secondsEnd = len(time.DateOnly), len(time.DateTime)
+	if len(text) < secondsEnd || text[dateEnd] != 'T' && text[dateEnd] != ' ' || text[secondsEnd-3] != ':' {
+		return 0, "", false
+	}
+	way = wayDate
+	switch zone := strings.TrimLeft(text[secondsEnd:], ".0123456789"); {
+	case zone == "":
+		way = wayLocal
+		text += "Z"
+	case zone == "Z":
+	case len(zone) != len("+00:00") || zone[0] == ',' || zone[1:3] > "23" || zone[4:] > "59":
+		return 0, "", false // time.Parse would allow the offsets 24:00 and 00:60
+	}
+	t, err := time.Parse(time.RFC3339, text[:dateEnd]+"T"+text[dateEnd+1:])
+	return t.UnixNano(), way, err == nil && t.Year() >= firstYear && t.Year() <= lastYear
+}
+
+// Nanoseconds since 1970 overflow not far beyond these years.
+const firstYear, lastYear = 1700, 2250
+
 // parseDate reads a date with a time of day, or a time of day alone. A date
 // without a zone is taken as UTC.
 func parseDate(text string) (ns int64, way, problem string) {
-	text = weekday.ReplaceAllString(afterDate.ReplaceAllString(text, ""), "")
+	text = weekday().ReplaceAllString(afterDate().ReplaceAllString(text, ""), "")
 	var t time.Time
-	if m := dateForm.FindStringSubmatch(text); m != nil {
+	if m := dateForm().FindStringSubmatch(text); m != nil {
 		var y, mon, d int
 		if y, mon, d, problem = dateOf(m); problem != "" {
 			return 0, "", problem
@@ -44,7 +68,7 @@ func parseDate(text string) (ns int64, way, problem string) {
 		}
 		day := time.Date(y, time.Month(mon), d, 0, 0, 0, 0, time.UTC)
 		since, zone, ok := ofDay(m[6])
-		if !ok || day.Day() != d || int(day.Month()) != mon || y < 1700 || y > 2250 {
+		if !ok || day.Day() != d || int(day.Month()) != mon || y < firstYear || y > lastYear {
 			return 0, "", notATime
 		}
 		return day.UnixNano() + since, zone, ""
@@ -90,7 +114,7 @@ func dateOf(m []string) (year, month, day int, problem string) {
 
 // ofDay reads a time of day, less the offset of its zone.
 func ofDay(text string) (ns int64, way string, ok bool) {
-	m := ofDayForm.FindStringSubmatch(text)
+	m := ofDayForm().FindStringSubmatch(text)
 	if m == nil {
 		return 0, "", false
 	}

@@ -104,12 +104,30 @@ type deriver struct {
 	deliveries    map[receipt]delivery
 	verbs         map[string]bool        // the names of the statements that the log has
 	inTransaction map[history.Value]bool // by process
+	names         map[string]string      // the results of statementName
+}
+
+// rowStatement is the statement of a row, and the cell that it was parsed from.
+type rowStatement struct {
+	logtext.Statement
+	at cell
+}
+
+// nameOf is statementName, which is too slow to run for each row.
+func (d *deriver) nameOf(verb string) string {
+	name, known := d.names[verb]
+	if !known {
+		name = statementName(verb)
+		d.names[verb] = name
+	}
+	return name
 }
 
 // withDerivedCells returns a function that derives the cells of a row and then calls visit. Statements and versions
 // make sense only together with the other rows, so for those it first reads the whole table.
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
 	d := &deriver{tableReader: r, schema: logtext.Schema{}, deliveries: map[receipt]delivery{}}
+	d.names = map[string]string{}
 	d.verbs = map[string]bool{}
 	d.inTransaction = map[history.Value]bool{}
 	r.deriver = d
@@ -117,7 +135,7 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		err := r.rows(func(row *tableRow) error {
 			statement, _, err := d.parseStatement(row)
 			d.schema.Learn(statement)
-			d.verbs[statementName(statement.Verb)] = true
+			d.verbs[d.nameOf(statement.Verb)] = true
 			return err
 		})
 		if err != nil {
@@ -271,9 +289,12 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 // parseStatement parses the statement of a row, with the parameters in the second column of statement=, if any.
 func (d *deriver) parseStatement(row *tableRow) (logtext.Statement, cell, error) {
 	columns := d.m.columns["statement"]
-	text, err := row.find(columns[0])
-	if err != nil {
-		return logtext.Statement{}, text, err
+	text, isFound := row.findString(columns[0])
+	if !isFound {
+		var err error
+		if text, err = row.find(columns[0]); err != nil {
+			return logtext.Statement{}, text, err
+		}
 	}
 	var parameters []logtext.Part
 	for _, column := range columns[1:] {
@@ -293,6 +314,7 @@ func (d *deriver) splitStatement(row *tableRow) error {
 	if err != nil {
 		return err
 	}
+	row.statement = &rowStatement{statement, at}
 	return d.splitParsed(row, statement, at)
 }
 

@@ -4,6 +4,7 @@ package importers
 // such a row as it does a JSON object.
 
 import (
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,9 +16,64 @@ import (
 var (
 	// logfmtLine matches a line with at least three pairs.
 	logfmtLine = lazyregexp.New(`^(?:[^\t,;|=]* )?[\w.@-]+=\S*(?:.* [\w.@-]+=){2}`)
-	// logfmtPair matches a pair, a date with a time of day, or another word.
-	logfmtPair = lazyregexp.New(`([\w.@-]+)=("(?:[^"\\]|\\.)*"|\S*)|(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\S+)|\S+`)
+	// logfmtDate matches a date with a time of day at the start of a text.
+	logfmtDate = lazyregexp.New(`^\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\S+`)
 )
+
+// logfmtPiece is a pair, a date with a time of day, or another word. Only a pair has a name.
+type logfmtPiece struct {
+	at          int // in its line
+	name, value string
+	isDate      bool
+}
+
+// logfmtPieces yields the pieces of a line.
+func logfmtPieces(line string) iter.Seq[logfmtPiece] {
+	const spaces = " \t\n\f\r"
+	isInName := func(c byte) bool {
+		return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || isDigit(c) || strings.IndexByte("_.@-", c) >= 0
+	}
+	return func(yield func(logfmtPiece) bool) {
+		for rest := strings.TrimLeft(line, spaces); rest != ""; rest = strings.TrimLeft(rest, spaces) {
+			piece := logfmtPiece{at: len(line) - len(rest)}
+			end := 0
+			for end < len(rest) && isInName(rest[end]) {
+				end++
+			}
+			if end > 0 && strings.HasPrefix(rest[end:], "=") {
+				piece.name = rest[:end]
+				rest = rest[end+1:]
+				piece.value = quotedPrefix(rest)
+			} else {
+				piece.value = logfmtDate().FindString(rest)
+				piece.isDate = piece.value != ""
+			}
+			if piece.value == "" {
+				piece.value = rest
+				if end := strings.IndexAny(rest, spaces); end >= 0 {
+					piece.value = rest[:end]
+				}
+			}
+			rest = rest[len(piece.value):]
+			if !yield(piece) {
+				return
+			}
+		}
+	}
+}
+
+// quotedPrefix returns the string at the start of a text, with its double quotes, or "".
+func quotedPrefix(text string) string {
+	for i := 1; i < len(text) && text[0] == '"'; i++ {
+		switch text[i] {
+		case '\\':
+			i++
+		case '"':
+			return text[:i+1]
+		}
+	}
+	return ""
+}
 
 // isLogfmt reports whether the text starts with a line of logfmt that is not the title of a CSV table.
 func (s *source) isLogfmt() bool {
@@ -42,24 +98,24 @@ type looseWord struct{ field, word string }
 func (s *source) logfmtRows(visit func(*tableRow) error) error {
 	at := 0
 	s.looseWords = map[looseWord]int32{}
+	row := &tableRow{}
 	for line := range strings.Lines(s.text) {
-		row := &tableRow{src: s, line: s.line(at), at: at}
+		*row = tableRow{src: s, line: s.line(at), at: at, fields: row.fields[:0]}
 		words := 0
 		unquoted := "" // the latest field with a name, unless its value is quoted
-		for _, m := range logfmtPair().FindAllStringSubmatchIndex(line, -1) {
-			field := entry{key: "time", at: at + m[0], src: line[m[0]:m[1]]}
-			if m[2] >= 0 {
-				field.key = line[m[2]:m[3]]
-				field.src = line[m[4]:m[5]]
+		for piece := range logfmtPieces(line) {
+			field := entry{key: "time", at: at + piece.at, src: piece.value}
+			if piece.name != "" {
+				field.key = piece.name
 				unquoted = field.key
 				if strings.HasPrefix(field.src, `"`) {
 					unquoted = ""
 				}
-			} else if m[6] < 0 {
+			} else if !piece.isDate {
 				words++
 				field.key = "word" + strconv.Itoa(words)
 			}
-			if loose := (looseWord{unquoted, field.key}); m[2] < 0 && unquoted != "" && s.looseWords[loose] == 0 {
+			if loose := (looseWord{unquoted, field.key}); piece.name == "" && unquoted != "" && s.looseWords[loose] == 0 {
 				s.looseWords[loose] = row.line
 			}
 			if slices.ContainsFunc(row.fields, func(other entry) bool { return other.key == field.key }) {
@@ -74,7 +130,7 @@ func (s *source) logfmtRows(visit func(*tableRow) error) error {
 		if err := s.interrupted(row.line); err != nil {
 			return err
 		}
-		if row.fields == nil {
+		if len(row.fields) == 0 {
 			continue
 		}
 		if err := visit(row); err != nil {

@@ -117,6 +117,7 @@ func (r *tableReader) visitSteps(row *tableRow, visit func(*tableRow) error) err
 		for _, field := range row.fields {
 			if field.key == name {
 				field.value = step
+				field.literal = ""
 			}
 			if i > len(steps) || !slices.Contains(statuses, field.key) {
 				one.fields = append(one.fields, field)

@@ -78,9 +78,9 @@ func gcd(a, b int64) int64 {
 // lastDigitOf returns how many nanoseconds the last digit of a time counts. unit is that of a plain number.
 func lastDigitOf(text string, unit int64) int64 {
 	fraction := ""
-	if m := numberForm.FindStringSubmatch(text); m != nil {
+	if m := numberForm().FindStringSubmatch(text); m != nil {
 		fraction = m[4]
-	} else if m := secondsForm.FindStringSubmatch(text); m != nil {
+	} else if m := secondsForm().FindStringSubmatch(text); m != nil {
 		unit = int64(time.Second)
 		fraction = m[1]
 	} else if strings.Contains(text, ":") {

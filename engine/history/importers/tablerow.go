@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"slices"
@@ -28,8 +29,9 @@ type tableRow struct {
 	// are set together with derived.
 	name, status string
 	options      []column
-	answer       *tableRow // the response to this request; see tablepairs.go
-	position     int       // counts requests and responses from 1; 0 in other tables
+	answer       *tableRow     // the response to this request; see tablepairs.go
+	statement    *rowStatement // with statement=; set together with derived
+	position     int           // counts requests and responses from 1; 0 in other tables
 }
 
 // csvTable is what all rows of a CSV table share.
@@ -51,7 +53,7 @@ type cell struct {
 
 // rows calls visit with each row of a CSV table that has a header line, or with
 // each object of JSON Lines or an array. check sees the names of the columns
-// first, and refuses those that are none; of JSON there are none.
+// first, and refuses those that are none; of JSON there are none. visit must not keep the row.
 func (s *source) rows(check func(names []string) error, visit func(*tableRow) error) error {
 	if s.layout.header != nil {
 		return s.rowsWithoutHeader(check, visit)
@@ -59,8 +61,10 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if first := strings.TrimLeft(s.text, " \t\r\n"); first == "" || first[0] == '{' || first[0] == '[' ||
 		s.layout.rowsAt != nil {
 		s.isTable = true
-		return s.objects(func(es []entry, at int) error {
-			return visit(&tableRow{src: s, line: s.line(at), at: at, fields: es})
+		var row tableRow
+		return s.lazyObjects(func(es []entry, at int) error {
+			row = tableRow{src: s, line: s.line(at), at: at, fields: es}
+			return visit(&row)
 		})
 	}
 	if s.isLogfmt() {
@@ -240,7 +244,7 @@ func (r *tableRow) find(c column) (cell, error) {
 		}
 	}
 	for n := len(c.parts); n > 0; n-- {
-		found, ok := r.column(strings.Join(c.parts[:n], "."))
+		found, nested, ok := r.column(strings.Join(c.parts[:n], "."))
 		if !ok {
 			continue
 		}
@@ -248,7 +252,9 @@ func (r *tableRow) find(c column) (cell, error) {
 			return found, &history.Error{Path: r.src.path, Line: found.line, Col: found.col, Msg: "the cell is not valid UTF-8; save the file as UTF-8"}
 		}
 		if n < len(c.parts) {
-			found.v = inside(found.v, c.parts[n:])
+			found.v = inside(cmp.Or(nested, found.v.Literal()), c.parts[n:])
+		} else if nested != "" {
+			found.v = nested.Value()
 		}
 		found.there = n == len(c.parts) || found.v != history.Absent
 		if n < len(c.parts) || r.table == nil {
@@ -261,26 +267,26 @@ func (r *tableRow) find(c column) (cell, error) {
 
 // inside follows a path into a value; a name with dots is one name where it has
 // that.
-func inside(v history.Value, path []string) history.Value {
+func inside(v history.Literal, path []string) history.Value {
 	if len(path) == 0 {
-		return v
+		return v.Value()
 	}
 	for n := len(path); n > 0; n-- {
-		if inner := v.Get(strings.Join(path[:n], ".")); inner != history.Absent {
+		if inner := v.Get(strings.Join(path[:n], ".")); inner != "" {
 			return inside(inner, path[n:])
 		}
 	}
-	if v.Kind() == history.KindObject || orNull(v) == history.Null {
+	if v.Kind() == history.KindObject || v == "" || v == history.NullLiteral {
 		return history.Absent
 	}
 	var elements []history.Value
-	for _, part := range logtext.Parts(v) {
+	for _, part := range logtext.Parts(v.Value()) {
 		if path[0] == eachElement {
-			elements = append(elements, orNull(inside(part.Value, path[1:])))
+			elements = append(elements, orNull(inside(part.Value.Literal(), path[1:])))
 		}
 		for n := len(path); n > 0; n-- {
 			if part.Name == strings.Join(path[:n], ".") {
-				return inside(part.Value, path[n:])
+				return inside(part.Value.Literal(), path[n:])
 			}
 		}
 	}
@@ -313,28 +319,57 @@ func byElement(columns []column, lists []history.Value) history.Value {
 	return history.Array(elements...)
 }
 
-// column returns the whole value of a column.
-func (r *tableRow) column(name string) (cell, bool) {
+// column returns the whole value of a column. An object or array of JSON comes as nested, and not in the cell.
+func (r *tableRow) column(name string) (c cell, nested history.Literal, ok bool) {
 	if r.position > 0 && name == positionColumn {
-		return cell{line: int(r.line)}.holding(history.Int(int64(r.position))), true
+		return cell{line: int(r.line)}.holding(history.Int(int64(r.position))), "", true
 	}
-	if r.table == nil {
-		for i := range r.fields {
-			if e := &r.fields[i]; e.key == name {
-				return cell{v: e.val(), line: int(r.src.line(e.at)), col: r.src.col(e.at)}, true
-			}
+	for i := range r.fields {
+		if e := &r.fields[i]; r.table == nil && e.key == name {
+			return cell{v: e.value, line: int(r.src.line(e.at)), col: r.src.col(e.at)}, e.literal, true
 		}
-		return cell{}, false
+	}
+	if i := r.indexOf(name); i >= 0 {
+		return *r.parsed(i), "", true
+	}
+	return cell{}, "", false
+}
+
+// indexOf returns the index of a column in the cells of a CSV row, or -1.
+func (r *tableRow) indexOf(name string) int {
+	if r.table == nil {
+		return -1
 	}
 	i, known := r.table.found[name]
 	if !known {
 		i = columnOf(r.table.names, name)
 		r.table.found[name] = i
 	}
-	if i < 0 || i >= len(r.cells) {
+	if i >= len(r.cells) {
+		return -1
+	}
+	return i
+}
+
+// findString is a shortcut for find, if the column is a CSV cell that holds a string, and only its text is needed. The
+// cell may lack its value, since to intern a long string costs more than to read the rest of the row.
+func (r *tableRow) findString(c column) (found cell, ok bool) {
+	i := r.indexOf(c.text)
+	if i < 0 || r.answer != nil || r.position > 0 || !isString(r.cells[i].text) || !utf8.ValidString(r.cells[i].text) {
 		return cell{}, false
 	}
-	return *r.parsed(i), true
+	found = r.cells[i]
+	found.there = true
+	return found, true
+}
+
+// isString reports whether a cell starts with a word or is a time, and so cannot be JSON.
+func isString(text string) bool {
+	if text == "" || text == "null" || text == "true" || text == "false" {
+		return false
+	}
+	first := text[0]
+	return first >= 'A' && first <= 'Z' || first >= 'a' && first <= 'z' || isDigit(first) && strings.Contains(text, ":")
 }
 
 // parsed returns cell i of a CSV row, with its value.
@@ -348,8 +383,8 @@ func (r *tableRow) parsed(i int) *cell {
 
 // cellValue is what a cell of CSV means: JSON, a transaction in EDN, or else a string.
 func cellValue(text string) history.Value {
-	if first := text[0]; first >= 'A' && first <= 'Z' || first >= 'a' && first <= 'z' && text != "null" && text != "true" && text != "false" {
-		return history.String(text) // a word; the message of an error would cost more than all else
+	if isString(text) {
+		return history.String(text) // the message of an error would cost more than all else
 	}
 	if text == "-0" {
 		return history.String(text) // as a number it would be the same as the cell 0

@@ -12,9 +12,9 @@ import (
 
 // visitStatements calls visit for each statement that a derived row stands for.
 func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) error {
-	statement, at, _ := d.parseStatement(row) // derive has reported any error
+	statement, at := row.statement.Statement, row.statement.at
 	process, _ := d.get(row, "process")
-	name := statementName(row.name)
+	name := d.nameOf(row.name)
 	if name == "begin" || endsTransaction(name) {
 		d.inTransaction[process.v] = name == "begin"
 	}

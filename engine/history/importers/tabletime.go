@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // tableClock reads the times of a table. All must be written in one way, as
@@ -56,7 +56,7 @@ const endless = 1 << 62
 
 // time reads the time of a row; ok is false where it has none.
 func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err error) {
-	c, err := r.get(row, name)
+	c, err := r.timeCell(row, name)
 	if err != nil || c.text == "" || c.v == history.Null || c.v.Kind() != history.KindInt && isNoTime(c.text) {
 		return 0, false, err
 	}
@@ -98,6 +98,16 @@ func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err e
 		return 0, false, r.fail(c, name, "%s %s", orNone(c.text), problem)
 	}
 	return n, true, nil
+}
+
+// timeCell is get for a time. The cell of a date may lack its value.
+func (r *tableReader) timeCell(row *tableRow, name string) (cell, error) {
+	if r.clock.way != wayNumber && len(r.m.columns[name]) == 1 {
+		if c, ok := row.findString(r.m.columns[name][0]); ok && !r.isNull(c, name, false) {
+			return c, nil
+		}
+	}
+	return r.get(row, name)
 }
 
 // see compares a time with those before it, and says what is wrong.
@@ -187,22 +197,25 @@ func unixUnit(n int64) uint8 {
 const notATime = "is not a time; expected a number, or a date such as 2020-05-13T10:57:38.07Z"
 
 var (
-	numberForm = regexp.MustCompile(`^([+-]?)([0-9]+)(?:([.,])([0-9]*))?(?:[eE]([+-]?[0-9]{1,3}))?$`)
-	thousands  = regexp.MustCompile(`^[+-]?[1-9][0-9]{0,2},[0-9]{3}$`)
-	noHourForm = regexp.MustCompile(`^[0-9]{1,2}:[0-9]{2}([.,][0-9]+)?$`)
+	numberForm = lazyregexp.New(`^([+-]?)([0-9]+)(?:([.,])([0-9]*))?(?:[eE]([+-]?[0-9]{1,3}))?$`)
+	thousands  = lazyregexp.New(`^[+-]?[1-9][0-9]{0,2},[0-9]{3}$`)
+	noHourForm = lazyregexp.New(`^[0-9]{1,2}:[0-9]{2}([.,][0-9]+)?$`)
 )
 
 // parse reads a time that is no integer of JSON. problem is what is wrong with
 // it, to follow the text.
 func (k *tableClock) parse(c cell, unit int64) (ns int64, way, problem string) {
+	if ns, way, ok := parseISODate(c.text); ok {
+		return ns, way, ""
+	}
 	text := strings.ToValidUTF8(c.text, "?")
-	if m := numberForm.FindStringSubmatch(text); m != nil {
-		if thousands.MatchString(text) {
+	if m := numberForm().FindStringSubmatch(text); m != nil {
+		if thousands().MatchString(text) {
 			return 0, "", "is ambiguous (decimal comma or thousands separator); write it without a comma"
 		}
 		return k.number(c, m, unit)
 	}
-	if noHourForm.MatchString(text) {
+	if noHourForm().MatchString(text) {
 		return 0, "", "has no hour or no seconds, as when a spreadsheet saves what it shows; export the file again, or format the column as yyyy-mm-dd hh:mm:ss.000 before saving"
 	}
 	if d, err := time.ParseDuration(strings.Replace(strings.ReplaceAll(text, " ", ""), ",", ".", 1)); err == nil {

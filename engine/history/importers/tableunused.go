@@ -4,6 +4,7 @@ package importers
 // user believing that a question about the real column has been answered.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -45,13 +46,14 @@ func (s *source) checkUnused(unused []column, isHeader func(names []string) erro
 // has reports whether a row has a column, even if its cell is empty. In a list, as for steps=, any element may have it.
 func (r *tableRow) has(c column) bool {
 	for n := len(c.parts); n > 0; n-- {
-		found, isColumn := r.column(strings.Join(c.parts[:n], "."))
+		found, nested, isColumn := r.column(strings.Join(c.parts[:n], "."))
 		if !isColumn {
 			continue
 		}
-		elements, _ := found.v.Elems()
-		hasPath := func(v history.Value) bool { return inside(v, c.parts[n:]) != history.Absent }
-		return n == len(c.parts) || hasPath(found.v) || slices.ContainsFunc(elements, hasPath)
+		whole := cmp.Or(nested.Value(), found.v)
+		elements, _ := whole.Elems()
+		hasPath := func(v history.Value) bool { return inside(v.Literal(), c.parts[n:]) != history.Absent }
+		return n == len(c.parts) || hasPath(whole) || slices.ContainsFunc(elements, hasPath)
 	}
 	return false
 }

@@ -50,7 +50,7 @@ func (row *tableRow) filledVersionColumn() string {
 	// The row is a JSON object, and not a row of CSV.
 	if row.table == nil {
 		for _, field := range row.fields {
-			if orNull(field.value) != history.Null && namesVersion(field.key) {
+			if namesVersion(field.key) && orNull(field.val()) != history.Null {
 				return field.key
 			}
 		}
