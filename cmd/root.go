@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +10,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
 	"pinyon/internal/commandline"
+	"pinyon/internal/lazyregexp"
 )
 
 // command builds the tree of subcommands.
@@ -102,8 +102,8 @@ func unknownCommand(root *cobra.Command, word string) error {
 // The messages of pflag about a flag that there is not: --name, or the letters
 // of -name.
 var (
-	unknownFlag    = regexp.MustCompile(`^unknown flag: --(.*)$`)
-	unknownLetters = regexp.MustCompile(`^unknown shorthand flag: '.+' in -(.*)$`)
+	unknownFlag    = lazyregexp.New(`^unknown flag: --(.*)$`)
+	unknownLetters = lazyregexp.New(`^unknown shorthand flag: '.+' in -(.*)$`)
 )
 
 // flagError makes every error of the flags one of usage.
@@ -111,9 +111,9 @@ func flagError(cmd *cobra.Command, err error) error {
 	if errors.Is(err, pflag.ErrHelp) {
 		return err
 	}
-	dashes, m := "--", unknownFlag.FindStringSubmatch(err.Error())
+	dashes, m := "--", unknownFlag().FindStringSubmatch(err.Error())
 	if m == nil {
-		dashes, m = "-", unknownLetters.FindStringSubmatch(err.Error())
+		dashes, m = "-", unknownLetters().FindStringSubmatch(err.Error())
 	}
 	if m == nil {
 		return cli.Usagef("%s", flagValue(err))

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync"
 )
 
 // This file has the format of the append-only files in which the example stores keep their state (journal.go and
@@ -35,12 +36,12 @@ type framing struct {
 // recordHeaderSize is the size of a record's length and checksum, in bytes.
 const recordHeaderSize = 8
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+var castagnoli = sync.OnceValue(func() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) })
 
 // append appends a record to b.
 func (f framing) append(b, payload []byte) []byte {
 	b = f.order.AppendUint32(b, uint32(len(payload)))
-	b = f.order.AppendUint32(b, crc32.Checksum(payload, castagnoli))
+	b = f.order.AppendUint32(b, crc32.Checksum(payload, castagnoli()))
 	return append(b, payload...)
 }
 
@@ -51,7 +52,7 @@ func (f framing) first(text []byte) []byte {
 	}
 	size := int(f.order.Uint32(text))
 	rest := text[recordHeaderSize:]
-	if size < 1 || size > len(rest) || crc32.Checksum(rest[:size], castagnoli) != f.order.Uint32(text[4:]) {
+	if size < 1 || size > len(rest) || crc32.Checksum(rest[:size], castagnoli()) != f.order.Uint32(text[4:]) {
 		return nil
 	}
 	return rest[:size]
@@ -90,7 +91,7 @@ func (f framing) hasDamagedLength(rest []byte, sum uint32) bool {
 	// Compute the CRC byte by byte, to get that of every prefix in one pass.
 	crc := ^uint32(0)
 	for i, b := range rest[:min(written+1, len(rest))] { // the last byte of a payload may be a zero
-		crc = castagnoli[byte(crc)^b] ^ crc>>8
+		crc = castagnoli()[byte(crc)^b] ^ crc>>8
 		if ^crc == sum && (i+1 >= written || f.first(rest[i+1:]) != nil) {
 			return true
 		}

@@ -112,7 +112,7 @@ func (m Machine) digest() (digest uint32) {
 
 // extendDigest adds a key and its value to a checksum.
 func extendDigest(digest uint32, key string, value json.RawMessage) uint32 {
-	return crc32.Update(crc32.Update(digest, castagnoli, []byte(key+"=")), castagnoli, value)
+	return crc32.Update(crc32.Update(digest, castagnoli(), []byte(key+"=")), castagnoli(), value)
 }
 
 // compact is v without white space, so that equal values have equal bytes as

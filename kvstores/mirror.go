@@ -185,7 +185,7 @@ func (m *mirror) checksum(raw []byte) uint32 {
 	if m.bug == "no-checksum" {
 		return 0
 	}
-	return crc32.Checksum(raw[4:], castagnoli)
+	return crc32.Checksum(raw[4:], castagnoli())
 }
 
 // save makes state durable in all the files. After an error, the next load returns either it or the state before.

@@ -6,12 +6,12 @@ package report
 // level, for reports that mention a level which the user did not ask for.
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -121,7 +121,7 @@ func spellOutBound(level string) string {
 }
 
 // adjectiveLevels matches the names of levels that are adjectives, and so can follow "is".
-var adjectiveLevels = regexp.MustCompile(`(^|-)(linearizable|serializable|sequential)$|^(causal|regular|safe)$`)
+var adjectiveLevels = lazyregexp.New(`(^|-)(linearizable|serializable|sequential)$|^(causal|regular|safe)$`)
 
 // isAnalysis reports whether the history was checked by an analysis, which has no level. The
 // verdict then has a text such as "set-full analysis" in place of one.
@@ -150,7 +150,7 @@ func (c claim) violatedText() string {
 	switch {
 	case c.isAnalysis():
 		return "fails the " + c.String()
-	case adjectiveLevels.MatchString(c.level):
+	case adjectiveLevels().MatchString(c.level):
 		return "is not " + c.String()
 	}
 	return "violates " + c.String()
@@ -163,7 +163,7 @@ func (c claim) holdsText(keys int) string {
 		return phrase.Join(c.shares, "; ", func(s share) string { return s.holdsText(s.keys) })
 	}
 	s := c.level + " holds"
-	switch adjective := adjectiveLevels.MatchString(c.level); {
+	switch adjective := adjectiveLevels().MatchString(c.level); {
 	case c.isAnalysis():
 		s = "the " + c.level + " passes"
 	case adjective && keys == 0:

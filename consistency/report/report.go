@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -137,7 +137,7 @@ func (r Rules) meaning(flag, value string) string {
 	if flag != "clock-error" && flag != "pending-expires" {
 		return flag + " " + value
 	}
-	value = strings.Replace(numberAndUnit.ReplaceAllString(value, "$1 $2"), "µ", "u", 1)
+	value = strings.Replace(numberAndUnit().ReplaceAllString(value, "$1 $2"), "µ", "u", 1)
 	if flag == "pending-expires" {
 		return "a pending write takes effect within " + value + " or never"
 	}
@@ -148,7 +148,7 @@ func (r Rules) meaning(flag, value string) string {
 }
 
 // numberAndUnit matches a duration such as "29ns".
-var numberAndUnit = regexp.MustCompile(`^([\d.]+)([nµm]?s)$`)
+var numberAndUnit = lazyregexp.New(`^([\d.]+)([nµm]?s)$`)
 
 var meanings = map[string]string{
 	"nil-read absent":     "a read of nil means absent",

@@ -111,7 +111,7 @@ func (x *explanations) caseOf(a *anomaly.Anomaly) *anomaly.Case {
 // also say if it then still fails at the level that was checked. first is the violation that reports lead with.
 func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *spec.Part, level string) string {
 	passes := "satisfies " + glossed(level)
-	if adjectiveLevels.MatchString(level) {
+	if adjectiveLevels().MatchString(level) {
 		passes = "is " + glossed(level)
 	}
 	ofFirst, _ := x.verdictWithoutHints(ctx, first)

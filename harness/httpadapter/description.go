@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/lazyregexp"
 )
 
 // defaultPatience is how long the trial waits for a write to become visible, unless the file says otherwise.
@@ -96,12 +96,12 @@ var (
 	commonVariables = []string{"$key", "$in", "$prefix", "$client", "$previous"}
 	replyVariables  = []string{"$status", "$headers", "$body"}
 
-	variableName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-	headerName   = regexp.MustCompile("^[\\w!#$%&'*+.^`|~-]+$")
-	statusKey    = regexp.MustCompile(`^[2-5](\d\d|xx)$`)
-	requestLine  = regexp.MustCompile(`^([A-Z]+) +(/.*)$`)
+	variableName = lazyregexp.New(`^[A-Za-z_]\w*$`)
+	headerName   = lazyregexp.New("^[\\w!#$%&'*+.^`|~-]+$")
+	statusKey    = lazyregexp.New(`^[2-5](\d\d|xx)$`)
+	requestLine  = lazyregexp.New(`^([A-Z]+) +(/.*)$`)
 	// targetText matches what may stand unescaped in a path or a query.
-	targetText = regexp.MustCompile(`^([\w.~!$&'()*+,;=:@/?\[\]-]|%[0-9A-Fa-f]{2})*$`)
+	targetText = lazyregexp.New(`^([\w.~!$&'()*+,;=:@/?\[\]-]|%[0-9A-Fa-f]{2})*$`)
 )
 
 // parser reads a description. Its methods return a harmless value for what is wrong, and it keeps the first error.
@@ -212,7 +212,7 @@ func (p *parser) readVariables(section *strictyaml.Node) {
 	variables := slices.Clone(commonVariables)
 	define := func(name *strictyaml.Node) {
 		variable := "$" + p.text(name, "a variable's name")
-		if !variableName.MatchString(name.Text) {
+		if !variableName().MatchString(name.Text) {
 			p.reject(name, "%q cannot name a variable; use letters, digits and underscores", name.Text)
 		}
 		if slices.Contains(variables, variable) || slices.Contains(replyVariables, variable) {
@@ -390,7 +390,7 @@ func (p *parser) readStep(node *strictyaml.Node, what string) *step {
 }
 
 func (p *parser) readRequestLine(node *strictyaml.Node, s *step) {
-	parts := requestLine.FindStringSubmatch(strings.TrimSpace(p.text(node, "request")))
+	parts := requestLine().FindStringSubmatch(strings.TrimSpace(p.text(node, "request")))
 	if parts == nil {
 		p.reject(node, "request must be a method and a path, such as GET /kv/{key}; the host comes from the URL")
 		return
@@ -398,7 +398,7 @@ func (p *parser) readRequestLine(node *strictyaml.Node, s *step) {
 	s.method = parts[1]
 	s.target = p.template(node, parts[2])
 	for _, literal := range s.target.literals {
-		if !targetText.MatchString(literal) {
+		if !targetText().MatchString(literal) {
 			p.reject(node, "%q has a character that a URL cannot hold; write a space as %%20, for example", literal)
 		}
 	}
@@ -419,7 +419,7 @@ func (p *parser) readSharable(node *strictyaml.Node, s *step) {
 	if headers := node.Get("headers"); p.isMapping(headers, "headers", "{Accept: text/plain}") {
 		for i, name := range headers.Keys {
 			canonical := http.CanonicalHeaderKey(name.Text)
-			if !headerName.MatchString(name.Text) || canonical == "Content-Length" || canonical == "Transfer-Encoding" {
+			if !headerName().MatchString(name.Text) || canonical == "Content-Length" || canonical == "Transfer-Encoding" {
 				p.reject(name, "a request cannot set the header %q", name.Text)
 			}
 			header := p.template(headers.Items[i], p.text(headers.Items[i], name.Text))
@@ -439,7 +439,7 @@ func (p *parser) readSharable(node *strictyaml.Node, s *step) {
 // step's own rules, so that they can pick out the errors that any reply may hold.
 func (p *parser) defaultConditions(status string) []*rule {
 	rules := slices.Clone(p.defaults.rules[status])
-	if statusKey.MatchString(status) && !strings.HasSuffix(status, "xx") {
+	if statusKey().MatchString(status) && !strings.HasSuffix(status, "xx") {
 		rules = append(rules, p.defaults.rules[status[:1]+"xx"]...)
 	}
 	return slices.DeleteFunc(rules, func(r *rule) bool { return r.when == nil })
@@ -447,7 +447,7 @@ func (p *parser) defaultConditions(status string) []*rule {
 
 // readRules reads the rules for one status.
 func (p *parser) readRules(status, node *strictyaml.Node) (rules []*rule) {
-	if !statusKey.MatchString(status.Text) {
+	if !statusKey().MatchString(status.Text) {
 		p.reject(status, "expected a status from 200 to 599, or a class such as 2xx, and not %q", status.Text)
 	}
 	for _, item := range p.listed(node, status.Text) {

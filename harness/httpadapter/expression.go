@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/itchyny/gojq"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // evaluateWithin limits the time of one expression.
@@ -57,8 +57,8 @@ func compile(source string, line int, variables []string) (*expression, error) {
 			"list the variable's NAME under secrets, and write $NAME in a request")
 	}
 	e := &expression{source: source, line: line, code: code, variable: slices.Index(variables, source)}
-	e.mentions = bareVariable.FindAllString(source, -1)
-	if name, found := strings.CutPrefix(source, "."); found && variableName.MatchString(name) {
+	e.mentions = bareVariable().FindAllString(source, -1)
+	if name, found := strings.CutPrefix(source, "."); found && variableName().MatchString(name) {
 		e.field = name
 	}
 	return e, nil
@@ -176,13 +176,13 @@ type template struct {
 }
 
 // bareVariable matches what looks like a variable, of jq or of the shell.
-var bareVariable = regexp.MustCompile(`\$\w+`)
+var bareVariable = lazyregexp.New(`\$\w+`)
 
 // compileTemplate compiles a text in which {EXPRESSION} stands for the expression's value, and {name} for {$name}.
 func compileTemplate(text string, line int, variables []string) (t template, _ error) {
 	for {
 		literal, rest, found := strings.Cut(text, "{")
-		for _, name := range bareVariable.FindAllString(literal, -1) {
+		for _, name := range bareVariable().FindAllString(literal, -1) {
 			if slices.Contains(variables, name) || strings.HasPrefix(name, "$PINYON_") {
 				return t, fmt.Errorf("%s would be sent as it is; this is a text, in which a variable is written as in "+
 					"{key}", name)
@@ -202,7 +202,7 @@ func compileTemplate(text string, line int, variables []string) (t template, _ e
 		}
 		source := rest[:end]
 		first, _, _ := strings.Cut(source, ".")
-		if variableName.MatchString(source) || slices.Contains(variables, "$"+first) {
+		if variableName().MatchString(source) || slices.Contains(variables, "$"+first) {
 			source = "$" + source
 		}
 		placeholder, err := compile(source, line, variables)
@@ -221,7 +221,7 @@ func closingBrace(text string) int {
 		if c != '}' || strings.TrimSpace(text[:i]) == "" {
 			continue
 		}
-		if _, err := gojq.Parse(text[:i]); err == nil || variableName.MatchString(text[:i]) {
+		if _, err := gojq.Parse(text[:i]); err == nil || variableName().MatchString(text[:i]) {
 			return i
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/internal/lazyregexp"
 )
 
 // requestWithin is the time limit of an operation outside the load: in the setup, the trial or the cleanup.
@@ -73,22 +73,22 @@ func (n *namespace) qualify(key string) string {
 
 // workloadKey matches the keys that workloads put into an input, such as k3 and k0/a, and their common prefix k. No
 // other string in an input looks like that.
-var workloadKey = regexp.MustCompile(`^k(\d|$)`)
+var workloadKey = lazyregexp.New(`^k(\d|$)`)
 
 // wholeKey matches the key of an operation.
-var wholeKey = regexp.MustCompile(`^k\d+$`)
+var wholeKey = lazyregexp.New(`^k\d+$`)
 
 // hasKeys reports whether an operation's input has keys inside it.
 func hasKeys(in history.Value) bool {
 	// In JSON, the strings are among the pieces between quotation marks.
-	return slices.ContainsFunc(strings.Split(string(in.AppendText(nil)), `"`), workloadKey.MatchString)
+	return slices.ContainsFunc(strings.Split(string(in.AppendText(nil)), `"`), workloadKey().MatchString)
 }
 
 // qualifyKeysIn qualifies the keys inside an operation's input, such as the steps of a transaction, in place.
 func (n *namespace) qualifyKeysIn(value any) any {
 	switch value := value.(type) {
 	case string:
-		if workloadKey.MatchString(value) && (!n.wholeKeys || wholeKey.MatchString(value)) {
+		if workloadKey().MatchString(value) && (!n.wholeKeys || wholeKey().MatchString(value)) {
 			return n.qualify(value)
 		}
 	case []any:
@@ -111,7 +111,7 @@ func (n *namespace) encodeUnqualified(value any) []byte {
 	}
 	pieces := bytes.Split(text, []byte(`"`))
 	for i, piece := range pieces {
-		if key, found := bytes.CutPrefix(piece, []byte(n.prefix+"_")); found && (!n.wholeKeys || wholeKey.Match(key)) {
+		if key, found := bytes.CutPrefix(piece, []byte(n.prefix+"_")); found && (!n.wholeKeys || wholeKey().Match(key)) {
 			pieces[i] = key
 		}
 	}

@@ -5,33 +5,34 @@ package govalue
 import (
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 var (
 	// resultPart matches the result at the end of a description.
-	resultPart = regexp.MustCompile(`(?s)(->|=>|→| = ).*`)
-	word       = regexp.MustCompile(`\pL[\pL\d_-]*`)
+	resultPart = lazyregexp.New(`(?s)(->|=>|→| = ).*`)
+	word       = lazyregexp.New(`\pL[\pL\d_-]*`)
 	// calledWord matches "put" in "client 3: put(x, 1)", and leadingWord in "put x 1".
-	calledWord  = regexp.MustCompile(`^[^"'({]*?(\pL[\pL\d_-]*)\(`)
-	leadingWord = regexp.MustCompile(`^(\pL[\pL_-]+)(?:[ {\[]|$)`)
+	calledWord  = lazyregexp.New(`^[^"'({]*?(\pL[\pL\d_-]*)\(`)
+	leadingWord = lazyregexp.New(`^(\pL[\pL_-]+)(?:[ {\[]|$)`)
 )
 
 // DescribedVerb returns the word of description that names the operation with the input in, or "" if none seems to.
 func DescribedVerb(description string, in any) string {
-	call := resultPart.ReplaceAllString(description, "")
+	call := resultPart().ReplaceAllString(description, "")
 	// A Verb that is not from a field may be a plain value, such as the string that a write stores.
 	verb, field := verbAndField(reflect.Indirect(reflect.ValueOf(in)))
-	if field != "" && slices.Contains(word.FindAllString(call, -1), verb) {
+	if field != "" && slices.Contains(word().FindAllString(call, -1), verb) {
 		return verb
 	}
-	if match := calledWord.FindStringSubmatch(call); match != nil {
+	if match := calledWord().FindStringSubmatch(call); match != nil {
 		return match[1]
 	}
-	match := leadingWord.FindStringSubmatch(call)
+	match := leadingWord().FindStringSubmatch(call)
 	if match == nil || slices.Contains(neverVerbs, strings.ToLower(match[1])) {
 		return ""
 	}

@@ -6,10 +6,11 @@ package phrase
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // Printable returns text as one line that neither a terminal nor a CI system obeys. Text that Pinyon did not
@@ -23,9 +24,9 @@ func PrintableLines(text string) string { return escape(text, "\n\t") }
 var (
 	// GitHub Actions obeys a line whose first word begins with "::name". Any word can become the first when a
 	// sentence is wrapped.
-	leadingCommand = regexp.MustCompile(`(^|[\s\pZ])::([A-Za-z])`)
+	leadingCommand = lazyregexp.New(`(^|[\s\pZ])::([A-Za-z])`)
 	// GitHub Actions, Azure Pipelines and TeamCity obey these anywhere in a line.
-	embeddedCommand = regexp.MustCompile(`##(?i:vso|teamcity)?\[`)
+	embeddedCommand = lazyregexp.New(`##(?i:vso|teamcity)?\[`)
 )
 
 // escape writes invisible characters, control characters other than those in keep, and the first character of a CI
@@ -41,11 +42,11 @@ func escape(text, keep string) string {
 	}
 	text = b.String()
 	if strings.Contains(text, "::") {
-		text = leadingCommand.ReplaceAllString(text, `${1}\x3a:${2}`)
+		text = leadingCommand().ReplaceAllString(text, `${1}\x3a:${2}`)
 	}
 	if strings.Contains(text, "##") {
 		// Escaping the second "#" leaves no pair of them before the bracket.
-		text = embeddedCommand.ReplaceAllStringFunc(text, func(command string) string { return `#\x23` + command[2:] })
+		text = embeddedCommand().ReplaceAllStringFunc(text, func(command string) string { return `#\x23` + command[2:] })
 	}
 	return text
 }

@@ -6,7 +6,6 @@ package recorder
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/govalue"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/settings"
@@ -210,12 +210,12 @@ func noVerdict(err error) *pipeline.Result {
 	return &pipeline.Result{Kind: spec.Unknown, Report: report.Input{Err: err}}
 }
 
-var opInError = regexp.MustCompile(`\bop (\d+)`)
+var opInError = lazyregexp.New(`\bop (\d+)`)
 
 // withOpDescription adds a line to an error that mentions "op N", with the description of operation N. ops is the
 // number of operations. Any other error, or nil, is returned as it is.
 func withOpDescription(err error, ops int, describe func(i int) string) error {
-	if m := opInError.FindStringSubmatch(fmt.Sprint(err)); m != nil {
+	if m := opInError().FindStringSubmatch(fmt.Sprint(err)); m != nil {
 		if i, _ := strconv.Atoi(m[1]); i < ops {
 			return fmt.Errorf("%w\nop %d is %s", err, i, describe(i))
 		}

@@ -11,12 +11,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync/atomic"
 
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 )
@@ -38,7 +38,7 @@ func artifactDir(t TB) string {
 
 var (
 	// unsafeInName matches the characters of a test's name that are replaced in a directory name.
-	unsafeInName = regexp.MustCompile(`\W+`)
+	unsafeInName = lazyregexp.New(`\W+`)
 	// lastFuzzed is the directory of the latest saved failure. A fuzzing process removes it when it saves the
 	// next: minimizing an input fails many times, and only the last failure is reported.
 	lastFuzzed atomic.Pointer[string]
@@ -53,7 +53,7 @@ func (r *Test) save(parent string, result *pipeline.Result, label string,
 	if r.encoded == nil {
 		return ""
 	}
-	dir, err := os.MkdirTemp(parent, fmt.Sprintf("pinyon-%.60s-", unsafeInName.ReplaceAllString(r.id.test, "-")))
+	dir, err := os.MkdirTemp(parent, fmt.Sprintf("pinyon-%.60s-", unsafeInName().ReplaceAllString(r.id.test, "-")))
 	if err == nil {
 		dir, err = filepath.Abs(dir)
 	}

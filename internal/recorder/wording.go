@@ -6,13 +6,13 @@ package recorder
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // methods returns the name of the StepKind of each step. The site of a call is an index into the result.
@@ -125,16 +125,16 @@ var stressOptionNames = map[string]string{"level": "StressOptions.Level", "allow
 
 // flagOrQuoted matches a flag, such as --level. It also matches quoted text as a whole, so that no flag is found
 // inside the user's values.
-var flagOrQuoted = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\B--(?:init unknown|[a-z][a-z-]*)`)
+var flagOrQuoted = lazyregexp.New(`"(?:[^"\\\n]|\\.)*"|\B--(?:init unknown|[a-z][a-z-]*)`)
 
 // adviceToAllow matches the advice to accept some warnings.
-var adviceToAllow = regexp.MustCompile(`add --allow ([a-z,-]*[a-z])`)
+var adviceToAllow = lazyregexp.New(`add --allow ([a-z,-]*[a-z])`)
 
 // withGoOptions replaces the flags in a text of the checker by the options in names. A flag without
 // an option can still be used on the saved history, so it is written with its command.
 func withGoOptions(text string, names map[string]string) string {
-	text = adviceToAllow.ReplaceAllString(text, `add "$1" to --allow`)
-	return flagOrQuoted.ReplaceAllStringFunc(text, func(match string) string {
+	text = adviceToAllow().ReplaceAllString(text, `add "$1" to --allow`)
+	return flagOrQuoted().ReplaceAllStringFunc(text, func(match string) string {
 		flag, isFlag := strings.CutPrefix(match, "--")
 		switch {
 		case !isFlag:

@@ -173,7 +173,7 @@ func (c *compiler) expr() (ast.Expr, error) {
 // syntax puts a message of go/parser into this language's words.
 func (c *compiler) syntax(msg string) string {
 	msg = strings.ReplaceAll(msg, "'EOF'", "the end of "+c.the())
-	if inside.MatchString(c.text[c.skip:]) {
+	if inside().MatchString(c.text[c.skip:]) {
 		return msg + "; a quantifier must precede the whole condition"
 	}
 	for found, hint := range map[string]string{"':='": "==", "and": "&&", "or": "||", "'&'": "&&", "'|'": "||"} {

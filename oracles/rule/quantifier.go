@@ -2,12 +2,12 @@ package rule
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // quantifier is one "all s in xs:" in front of a condition.
@@ -63,18 +63,18 @@ func (q *quantifier) threshold(m int) int {
 }
 
 // quantified finds what begins like a quantifier.
-var quantified = regexp.MustCompile(`^\s*(all\s|some\s|any\s|at\s+(least|most)\s)`)
+var quantified = lazyregexp.New(`^\s*(all\s|some\s|any\s|at\s+(least|most)\s)`)
 
 // header is a quantifier, part by part: each but the last may be missing.
-var header = regexp.MustCompile(`^\s*(?:(all|some|any)|at\s+(least|most)\s+(\S+)\s+of)\s+(\S+)\s+in\s+([^\s:]+)\s*:`)
+var header = lazyregexp.New(`^\s*(?:(all|some|any)|at\s+(least|most)\s+(\S+)\s+of)\s+(\S+)\s+in\s+([^\s:]+)\s*:`)
 
 // inside finds a quantifier that stands somewhere else.
-var inside = regexp.MustCompile(`(\s|\()((all|some|any)\s+[A-Za-z_]+\s+in|at\s+(least|most)\s+\S+\s+of)\s`)
+var inside = lazyregexp.New(`(\s|\()((all|some|any)\s+[A-Za-z_]+\s+in|at\s+(least|most)\s+\S+\s+of)\s`)
 
 // quantifiers reads those in front of the text.
 func (c *compiler) quantifiers() error {
-	for quantified.MatchString(c.text[c.skip:]) {
-		m := header.FindStringSubmatchIndex(c.text[c.skip:])
+	for quantified().MatchString(c.text[c.skip:]) {
+		m := header().FindStringSubmatchIndex(c.text[c.skip:])
 		if m == nil {
 			at := c.skip + len(c.text[c.skip:]) - len(strings.TrimLeft(c.text[c.skip:], " \t\r\n"))
 			return c.errorf(at, `a quantifier has the form "all s in xs: ...", "some s in xs: ..." or "at least 2 of s in xs: ...", with a colon before the condition`)
@@ -89,7 +89,7 @@ func (c *compiler) quantifiers() error {
 	return nil
 }
 
-var variable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+var variable = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 func (c *compiler) quantifier(m []int, from int) (q quantifier, err error) {
 	group := func(k int) (text string, at int) {
@@ -105,7 +105,7 @@ func (c *compiler) quantifier(m []int, from int) (q quantifier, err error) {
 	q.name, q.at = name, nameAt
 	q.mode = map[string]mode{"all": forAll, "some": forSome, "any": forSome, "least": atLeast, "most": atMost}[word+least]
 	switch {
-	case !variable.MatchString(name):
+	case !variable().MatchString(name):
 		return q, c.errorf(nameAt, "%s is not a valid variable name", name)
 	case name == "a" || name == "b":
 		return q, c.errorf(nameAt, "%s is an operation; choose another variable name", name)

@@ -76,7 +76,7 @@ type Rule struct {
 // *Error.
 func Compile(text string, fields Fields) (*Rule, error) {
 	c := &compiler{text: text, noun: "a condition", instead: instead, fields: fields}
-	if m := quantified.FindStringSubmatchIndex(text); m != nil && len(text) <= maxText {
+	if m := quantified().FindStringSubmatchIndex(text); m != nil && len(text) <= maxText {
 		return nil, c.errorf(m[2], "quantifiers (all s in xs: ..., at least n of s in xs: ...) are not allowed here; %s", supported)
 	}
 	return c.compile()

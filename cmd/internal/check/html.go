@@ -6,13 +6,13 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
@@ -58,13 +58,13 @@ func isHTMLName(path string) bool {
 	return strings.HasPrefix(strings.ToLower(filepath.Ext(path)), ".htm")
 }
 
-var unsafeInName = regexp.MustCompile(`[^\w.]+`)
+var unsafeInName = lazyregexp.New(`[^\w.]+`)
 
 // pageNames gives each history a file name made of its path, unique in any case.
 func pageNames(files []string) (names []string) {
 	taken := map[string]bool{"index": true, "": true}
 	for _, file := range files {
-		stem := unsafeInName.ReplaceAllString(strings.TrimSuffix(file, filepath.Ext(file)), "-")
+		stem := unsafeInName().ReplaceAllString(strings.TrimSuffix(file, filepath.Ext(file)), "-")
 		stem = strings.Trim(stem[max(0, len(stem)-80):], "-.")
 		name := stem
 		for n := 2; taken[strings.ToLower(name)]; n++ {

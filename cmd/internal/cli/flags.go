@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/engine/history/suggest"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/settings"
 )
@@ -87,14 +87,14 @@ func StalenessBound(values []string) (string, error) {
 }
 
 // looksLikeThousands matches a bound such as "2,500ms", in which the comma could be taken for a thousands separator.
-var looksLikeThousands = regexp.MustCompile(`^(\d{1,3}),(\d{3}[nuµm]?s)$`)
+var looksLikeThousands = lazyregexp.New(`^(\d{1,3}),(\d{3}[nuµm]?s)$`)
 
 // ExplainCommaInBound says how the flag --max-staleness of cmd is read, if the user may have meant one long time
 // instead of two bounds.
 func (c *Console) ExplainCommaInBound(cmd *cobra.Command) {
 	values, _ := cmd.Flags().GetStringArray("max-staleness") // most commands have no such flag
 	for _, value := range values {
-		if m := looksLikeThousands.FindStringSubmatch(value); m != nil {
+		if m := looksLikeThousands().FindStringSubmatch(value); m != nil {
 			writes, _ := strconv.Atoi(m[1])
 			c.Say("--max-staleness %s sets two bounds: %s and %s. If you meant one time, write %s%s",
 				value, phrase.Count(writes, "write"), m[2], m[1], m[2])

@@ -38,7 +38,7 @@ func (c *candidate) hardRules() (conditions []string) {
 }
 
 // usableInRule reports whether a rule can refer to a hint by this name, as in a.NAME.
-func usableInRule(name string) bool { return plainName.MatchString(name) && token.IsIdentifier(name) }
+func usableInRule(name string) bool { return plainName().MatchString(name) && token.IsIdentifier(name) }
 
 // partialOrders returns the candidates that are vector clocks or uncertain times. sorted are the candidates
 // that use order_by.

@@ -5,13 +5,13 @@ package draft
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 	"pinyon/oracles"
 )
@@ -80,13 +80,13 @@ func (c *candidate) yaml() string {
 }
 
 // nameWord matches the parts of a hint's name that an oracle's name may contain.
-var nameWord = regexp.MustCompile(`[\w.]+`)
+var nameWord = lazyregexp.New(`[\w.]+`)
 
 // name names the oracle after its hints, as in by-term-index. The prefix sets it apart from the built-in oracles.
 func (c *candidate) name() string {
 	const maxLength = 40 // the name appears in every verdict
 	hints := phrase.Join(c.hints(), " ", func(h *hint) string { return h.Name })
-	words := nameWord.FindAllString(hints, -1)
+	words := nameWord().FindAllString(hints, -1)
 	name := "by-" + strings.Join(words, "-")
 	if words == nil || len(name) > maxLength {
 		return "by-hints"
@@ -205,14 +205,14 @@ func yamlList(hints []*hint) string {
 var (
 	// plainName matches the names that need no quotes, except for those that yamlWord matches, which YAML
 	// reads as a boolean or as null.
-	plainName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]*$`)
-	yamlWord  = regexp.MustCompile(`^(?i:true|false|null|yes|no|on|off|y|n)$`)
+	plainName = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_-]*$`)
+	yamlWord  = lazyregexp.New(`^(?i:true|false|null|yes|no|on|off|y|n)$`)
 )
 
 // yamlName quotes a name that YAML could read as anything but that string. A quoted Go string is also valid
 // YAML.
 func yamlName(name string) string {
-	if plainName.MatchString(name) && !yamlWord.MatchString(name) {
+	if plainName().MatchString(name) && !yamlWord().MatchString(name) {
 		return name
 	}
 	return strconv.Quote(name)

@@ -43,7 +43,7 @@ func (p *probe) countRequest(r harness.Result, began time.Time) {
 	case r.Outcome == history.OK:
 		requests.OK++
 	// These are an unsupported operation, a conflict between SQL transactions, a lost race, and a rate limit.
-	case r.Never || conflictError.MatchString(r.Error) || lostRace(r) || throttled(r) && r.Outcome == history.Fail:
+	case r.Never || conflictError().MatchString(r.Error) || lostRace(r) || throttled(r) && r.Outcome == history.Fail:
 		requests.Refused++
 	case r.Outcome == history.Fail:
 		requests.Failed++

@@ -3,7 +3,6 @@ package probe
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/lazyregexp"
 )
 
 // This file plays one scenario: two or three transactions whose statements ("moves") are sent in a fixed order, to
@@ -32,7 +32,7 @@ const (
 // conflictError matches the errors with which a server keeps transactions apart: a rollback (class 40), a lock that
 // is not available (55P03), and HY000. That is MySQL's state for most errors, among them MariaDB's conflict with a
 // snapshot.
-var conflictError = regexp.MustCompile(`\(SQLSTATE (40...|55P03|HY000)\)$`)
+var conflictError = lazyregexp.New(`\(SQLSTATE (40...|55P03|HY000)\)$`)
 
 // scenarioResult is what happened in one run of a scenario.
 type scenarioResult struct {
@@ -127,7 +127,7 @@ func (s *isolationTest) play(name string, sc scenario, attempt int) (result scen
 	result.blocked = direct(order, actors, t.client(0),
 		min(max(minWait, 2*(setup.end-setup.call))<<attempt, t.Timeout/8))
 	for _, a := range actors {
-		if conflictError.MatchString(a.err) {
+		if conflictError().MatchString(a.err) {
 			result.aborted = true
 		} else if a.err != "" {
 			result.otherError = a.err

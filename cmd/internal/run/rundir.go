@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/harness"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/output"
 )
 
@@ -46,14 +46,14 @@ func NewRunDir(out string, seed uint64) (string, error) {
 }
 
 // runDirName matches the names that NewRunDir gives.
-var runDirName = regexp.MustCompile(`^[\d-]+T[\d-]+-seed[\d-]+$`)
+var runDirName = lazyregexp.New(`^[\d-]+T[\d-]+-seed[\d-]+$`)
 
 // linkLatest points the link "latest" in out at the run of the given name. The link is only a convenience, so errors
 // are ignored, and anything else of that name stays.
 func linkLatest(out, name string) {
 	latest := filepath.Join(out, "latest")
 	earlier, err := os.Readlink(latest)
-	if !errors.Is(err, fs.ErrNotExist) && !runDirName.MatchString(earlier) {
+	if !errors.Is(err, fs.ErrNotExist) && !runDirName().MatchString(earlier) {
 		return
 	}
 	next := latest + strconv.Itoa(os.Getpid())

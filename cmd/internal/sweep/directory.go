@@ -13,13 +13,13 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -202,7 +202,7 @@ func settingsOfShard(dir string) string {
 }
 
 // runDirName matches the end of the name of a run's directory.
-var runDirName = regexp.MustCompile(`-seed\d+$`)
+var runDirName = lazyregexp.New(`-seed\d+$`)
 
 // countInterruptedRuns estimates the missing runs of a directory that has no plan, from the traces that an
 // interruption leaves: directories of runs without a result, or half a line at the end of the results.
@@ -210,7 +210,7 @@ func (s *recordedSweeps) countInterruptedRuns(dir string) {
 	var names []string
 	entries, _ := os.ReadDir(dir) // an error is unlikely, since the results in dir were just read
 	for _, e := range entries {
-		if _, done := s.dirOfRun[e.Name()]; !done && e.IsDir() && runDirName.MatchString(e.Name()) {
+		if _, done := s.dirOfRun[e.Name()]; !done && e.IsDir() && runDirName().MatchString(e.Name()) {
 			names = append(names, e.Name())
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/kvstores/catalog"
@@ -126,7 +126,7 @@ func suggestForClusterFlag(name string) string {
 }
 
 // clusterKey matches the line that marks a YAML file as a cluster file.
-var clusterKey = regexp.MustCompile(`(?m)^cluster *:`)
+var clusterKey = lazyregexp.New(`(?m)^cluster *:`)
 
 // RefuseClusterFile returns an error if one of a command's arguments is a cluster file, for which the user has
 // forgotten --cluster. The file need not be valid.
@@ -136,7 +136,7 @@ func RefuseClusterFile(arguments []string) error {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		if text, err := os.ReadFile(path); err == nil && clusterKey.Match(text) {
+		if text, err := os.ReadFile(path); err == nil && clusterKey().Match(text) {
 			return cli.Usagef("%s is a cluster file; use --cluster %s", path, phrase.ShellWord(path))
 		}
 	}

@@ -71,7 +71,7 @@ func (s *RaceService) start(
 ) (err error) {
 	text := []byte(config.File.Text)
 	s.File, err = harness.ParseClusterFile(config.File.Path, text)
-	if err != nil && !clusterKey.Match(text) {
+	if err != nil && !clusterKey().Match(text) {
 		return cli.Usagef("%s does not say how to start the service, so give its address with --url, "+
 			"and --disposable if any data there may be lost", config.File.Path)
 	}

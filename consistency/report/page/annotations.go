@@ -9,11 +9,11 @@ import (
 	"cmp"
 	"fmt"
 	"html/template"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -132,11 +132,11 @@ func newAnnotationBox(a Annotation) annotationBox {
 
 // plainColor matches the CSS colors that are accepted. It excludes url(),
 // with which a color could refer to another document.
-var plainColor = regexp.MustCompile(`^(#[0-9a-fA-F]{3,8}|[a-zA-Z]+|(rgb|hsl)a?\([0-9 ,.%/]+\))$`)
+var plainColor = lazyregexp.New(`^(#[0-9a-fA-F]{3,8}|[a-zA-Z]+|(rgb|hsl)a?\([0-9 ,.%/]+\))$`)
 
 // colorOr returns color if that is acceptable, and else otherwise.
 func colorOr(color, otherwise string) string {
-	if plainColor.MatchString(color) {
+	if plainColor().MatchString(color) {
 		return color
 	}
 	return otherwise

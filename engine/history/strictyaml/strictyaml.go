@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // Form says what a node of the file is.
@@ -191,12 +192,12 @@ var tagNames = map[string]string{"!!int": "an integer", "!!float": "a decimal", 
 	"!!null": "nothing (null)", "!!timestamp": "a date", "!!merge": "a merge key"}
 
 var (
-	yamlLine   = regexp.MustCompile(`^line (\d+): `)
-	fromParser = regexp.MustCompile(`^did not find expected (key|'-'|',' or|node content|<)`)
-	nestedRule = regexp.MustCompile(`:\s+(all|some|any|at\s+(?:least|most))\s[^"']*:(\s|$)`)
-	secondPair = regexp.MustCompile(`^[^"'#]*:\s[^"'#]*:(\s|$)`)
-	tabIndent  = regexp.MustCompile(`^ *(\t)\s*\S`)
-	aliasMark  = regexp.MustCompile(`(^|[\s\[,:-])\*`)
+	yamlLine   = lazyregexp.New(`^line (\d+): `)
+	fromParser = lazyregexp.New(`^did not find expected (key|'-'|',' or|node content|<)`)
+	nestedRule = lazyregexp.New(`:\s+(all|some|any|at\s+(?:least|most))\s[^"']*:(\s|$)`)
+	secondPair = lazyregexp.New(`^[^"'#]*:\s[^"'#]*:(\s|$)`)
+	tabIndent  = lazyregexp.New(`^ *(\t)\s*\S`)
+	aliasMark  = lazyregexp.New(`(^|[\s\[,:-])\*`)
 )
 
 // syntax puts an error of the YAML parser into words that help. The parser
@@ -204,28 +205,28 @@ var (
 func (f *File) syntax(err error) error {
 	msg := strings.TrimPrefix(err.Error(), "yaml: ")
 	line := 1
-	if m := yamlLine.FindStringSubmatch(msg); m != nil {
+	if m := yamlLine().FindStringSubmatch(msg); m != nil {
 		line, _ = strconv.Atoi(m[1])
 		msg = msg[len(m[0]):]
-		if fromParser.MatchString(msg) {
+		if fromParser().MatchString(msg) {
 			line++ // these count lines from 0
 		}
 	}
 	switch {
 	case strings.Contains(msg, "mapping values are not allowed"):
-		if l, col := f.find(nestedRule, line); l > 0 {
+		if l, col := f.find(nestedRule(), line); l > 0 {
 			return f.Errorf(l, col, `": " in an unquoted string starts a value, so this rule is not valid YAML; put it in quotes: when: "all s in xs: ..."`)
 		}
-		if l, _ := f.find(secondPair, line); l > 0 {
+		if l, _ := f.find(secondPair(), line); l > 0 {
 			line = l
 		}
 		return f.Errorf(line, 0, `": " in an unquoted string starts a value; put it in quotes`)
 	case strings.Contains(msg, "cannot start any token"), strings.Contains(msg, "a tab character"):
-		if l, col := f.find(tabIndent, line); l > 0 {
+		if l, col := f.find(tabIndent(), line); l > 0 {
 			return f.Errorf(l, col, "the line is indented with a tab, which YAML does not allow; use spaces")
 		}
 	case strings.Contains(msg, "unknown anchor"):
-		if l, _ := f.find(aliasMark, 0); l > 0 {
+		if l, _ := f.find(aliasMark(), 0); l > 0 {
 			line = l
 		}
 		return f.Errorf(line, 0, "%s%s", msg, QuoteHint)

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/remark"
 )
 
@@ -142,8 +142,8 @@ type reader struct {
 }
 
 var (
-	storeName    = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
-	variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+	storeName    = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
+	variableName = lazyregexp.New(`^[A-Za-z_][A-Za-z0-9_]*$`)
 )
 
 // readNodes reads how the nodes are started.
@@ -152,7 +152,7 @@ func (r *reader) readNodes(file *File) {
 		r.reject("version", "version must be 1; a later version needs a later release of Pinyon")
 	}
 	file.Name = r.text("cluster")
-	if !storeName.MatchString(file.Name) || len(file.Name) > 60 {
+	if !storeName().MatchString(file.Name) || len(file.Name) > 60 {
 		r.reject("cluster",
 			"cluster must be the store's name: at most 60 letters, digits, dots, hyphens or underscores")
 	}
@@ -182,7 +182,7 @@ func (r *reader) readGroup(group *Group) {
 
 func (r *reader) readEnv(group *Group) {
 	r.eachPair("env", func(name *strictyaml.Node, value string) {
-		if !variableName.MatchString(name.Text) || strings.HasPrefix(name.Text, "PINYON_") {
+		if !variableName().MatchString(name.Text) || strings.HasPrefix(name.Text, "PINYON_") {
 			r.rejectAt(name, "env: expected a name of letters, digits and underscores that does not begin with PINYON_")
 		}
 		group.Env = append(group.Env, name.Text+"="+value)

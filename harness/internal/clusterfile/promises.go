@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // readRecovery reads what counts as having recovered from faults, and what holds for clients that fail over.
@@ -73,7 +73,7 @@ func (r *reader) readSettings(file *File) {
 	}
 	for i, name := range settings.Keys {
 		// Options of adapters are in lowercase, so the two kinds of name cannot collide.
-		isVariable := variableName.MatchString(name.Text) && name.Text == strings.ToUpper(name.Text)
+		isVariable := variableName().MatchString(name.Text) && name.Text == strings.ToUpper(name.Text)
 		if !isVariable || strings.HasPrefix(name.Text, "PINYON_") {
 			r.rejectAt(name, "settings: expected a name of capital letters, digits and underscores that does not "+
 				"begin with PINYON_")
@@ -126,14 +126,14 @@ func (r *reader) listOf(node *strictyaml.Node, what string) []string {
 }
 
 // plainWord matches a value that a shell can take neither for syntax, nor for several arguments, a flag or a path.
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
+var plainWord = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
 // CheckSettings rejects a value for a setting that the file does not list, unless it is a plain word. The options may
 // come from the directory of somebody else's run, which must not decide what the file's commands do.
 func (f *File) CheckSettings(options map[string]string) error {
 	for _, setting := range f.Settings {
 		value, chosen := options[setting.Name]
-		if chosen && !slices.Contains(setting.Vary, value) && !plainWord.MatchString(value) {
+		if chosen && !slices.Contains(setting.Vary, value) && !plainWord().MatchString(value) {
 			return fmt.Errorf("invalid value %q for the setting %s; expected a number or a plain word, "+
 				"or a value that the cluster file lists", value, setting.Name)
 		}

@@ -6,13 +6,13 @@ package clusterfile
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history/strictyaml"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
+	"pinyon/internal/lazyregexp"
 	"pinyon/kvstores/catalog"
 )
 
@@ -29,7 +29,7 @@ type Service struct {
 const storeGroup = "store"
 
 // serviceName matches the names that can be part of both a host name and the name of a variable.
-var serviceName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+var serviceName = lazyregexp.New(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // readServices reads the services, and which of them the clients connect through.
 func (r *reader) readServices(file *File) {
@@ -57,7 +57,7 @@ func (r *reader) readServices(file *File) {
 // readService adds one service to the file.
 func (r *reader) readService(file *File, name, keys *strictyaml.Node) {
 	switch {
-	case !serviceName.MatchString(name.Text) || len(name.Text) > 30:
+	case !serviceName().MatchString(name.Text) || len(name.Text) > 30:
 		r.rejectAt(name, "a service's name must be at most 30 lowercase letters, digits and single hyphens, "+
 			"and begin with a letter")
 	case name.Text == storeGroup:

@@ -14,6 +14,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/internal/faultkind"
+	"pinyon/internal/lazyregexp"
 )
 
 // Declarations are the fields of a claim that are about faults. They are documented at [adapter.Claim].
@@ -61,7 +62,7 @@ func checkLogPatterns(field string, patterns []string) error {
 }
 
 // actionName matches the valid names of actions, which are at most maxActionName bytes long.
-var actionName = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
+var actionName = lazyregexp.New(`^[a-z][a-z0-9-]*$`)
 
 const maxActionName = 40
 
@@ -71,7 +72,7 @@ func (c Declarations) checkActions() error {
 	for _, action := range c.Actions {
 		name := action.Name
 		switch {
-		case !actionName.MatchString(name) || len(name) > maxActionName:
+		case !actionName().MatchString(name) || len(name) > maxActionName:
 			return fmt.Errorf("invalid name %q; expected a lowercase letter, then lowercase letters, digits and "+
 				"hyphens, at most %d in all", name, maxActionName)
 		case seen[name]:

@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/internal/faultkind"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -126,12 +126,12 @@ func (a Abilities) checkDeclared(step faultnet.Step, nodes int) error {
 
 // nodeVariable matches the name of a variable that tells a command about a node, with
 // the number of the node and the suffix.
-var nodeVariable = regexp.MustCompile(`\bPINYON_N([0-9]+)_(ADDRESS|PID|DIR)\b`)
+var nodeVariable = lazyregexp.New(`\bPINYON_N([0-9]+)_(ADDRESS|PID|DIR)\b`)
 
 // checkVariables rejects a fault whose commands use a variable that would be empty throughout the run. A shell
 // would turn "rm -r $PINYON_N4_DIR/*" into a command on the root directory.
 func (a Abilities) checkVariables(fault string, nodes []string) error {
-	for _, match := range nodeVariable.FindAllStringSubmatch(a.Commands[fault], -1) {
+	for _, match := range nodeVariable().FindAllStringSubmatch(a.Commands[fault], -1) {
 		variable, node, suffix := match[0], "n"+match[1], match[2]
 		switch {
 		case !slices.Contains(nodes, node):

@@ -10,9 +10,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // sharedDirName is the name of the directory that all hosts share. No host has that name, since the name of every
@@ -48,14 +49,14 @@ func mountPrivateFiles(tempDir string, nodes []string) error {
 }
 
 // hostsSources matches the line of nsswitch.conf that says where the C library looks up host names.
-var hostsSources = regexp.MustCompile(`(?m)^[ \t]*hosts:.*$`)
+var hostsSources = lazyregexp.New(`(?m)^[ \t]*hosts:.*$`)
 
 // resolveOnlyFromHostsFile keeps name lookups from reaching the machine's resolver or cache. Those are reached through
 // sockets in the file system, which a network namespace does not block, and they do not know the nodes.
 func resolveOnlyFromHostsFile(tempDir string) error {
 	const configuration = "/etc/nsswitch.conf"
 	if text, err := os.ReadFile(configuration); err == nil {
-		if err := cover(configuration, hostsSources.ReplaceAll(text, []byte("hosts: files")), tempDir); err != nil {
+		if err := cover(configuration, hostsSources().ReplaceAll(text, []byte("hosts: files")), tempDir); err != nil {
 			return err
 		}
 	}

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // Symptom says how a run failed, in words that are the same for other runs that fail in the same way, or returns "".
@@ -39,12 +39,12 @@ func Symptom(checked *report.Input) (symptom string, at int64) {
 
 // numberInMessage matches a hexadecimal number with at least one digit, such as an address or the ID of a member, and
 // the digits within any other word.
-var numberInMessage = regexp.MustCompile(`\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b|[0-9]+`)
+var numberInMessage = lazyregexp.New(`\b(0x)?[0-9a-f]*[0-9][0-9a-f]*\b|[0-9]+`)
 
 // withoutNumbers replaces each number in a message by N, and keeps only the beginning. Long messages have been cut
 // before, at a place that depends on the lengths of their numbers.
 func withoutNumbers(message string) string {
-	return fmt.Sprintf("%.150s", numberInMessage.ReplaceAllString(message, "N"))
+	return fmt.Sprintf("%.150s", numberInMessage().ReplaceAllString(message, "N"))
 }
 
 // Fault is what a sweep needs to know of one fault of a run.

@@ -7,10 +7,11 @@ package statement
 // two rounds, and so shows no word of a key that differs between those.
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // OfRedis describes the command with these words, of which there is at least one. Later words may be missing.
@@ -50,18 +51,18 @@ func commandName(word []byte) string {
 const longWord = 16
 
 var (
-	uuidOrEmail = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[^\s:/]+@[\w.-]+`)
+	uuidOrEmail = lazyregexp.New(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[^\s:/]+@[\w.-]+`)
 	// base64Run matches what may be one token in base 64, although it has punctuation in it.
-	base64Run = regexp.MustCompile(`[\w+/=-]{16,}`)
-	keyWord   = regexp.MustCompile(`[^ -/:-@\[-` + "`" + `{-~]+`) // anything but spaces and ASCII punctuation
-	firstWord = regexp.MustCompile(`^[A-Za-z]+[:_./|-]`)
+	base64Run = lazyregexp.New(`[\w+/=-]{16,}`)
+	keyWord   = lazyregexp.New(`[^ -/:-@\[-` + "`" + `{-~]+`) // anything but spaces and ASCII punctuation
+	firstWord = lazyregexp.New(`^[A-Za-z]+[:_./|-]`)
 )
 
 // MaskKey returns a key as it may be shown. It keeps the first word, and each part between colons that is one word in
 // lower case. Any other part becomes "?" as a whole, since the pieces of a name or a token are telling too.
 func MaskKey(key []byte) string {
 	text := withoutIDs(key)
-	first := firstWord.FindString(text)
+	first := firstWord().FindString(text)
 	parts := strings.Split(text[len(first):], ":")
 	for i, part := range parts {
 		if strings.ContainsFunc(part, func(r rune) bool { return r < 'a' || r > 'z' }) {
@@ -73,14 +74,14 @@ func MaskKey(key []byte) string {
 
 // withoutIDs replaces the words of a key that look like ids or tokens with "?", so that it is the same in all rounds.
 func withoutIDs(key []byte) string {
-	text := uuidOrEmail.ReplaceAllString(string(key), "?")
-	text = base64Run.ReplaceAllStringFunc(text, func(run string) string {
+	text := uuidOrEmail().ReplaceAllString(string(key), "?")
+	text = base64Run().ReplaceAllStringFunc(text, func(run string) string {
 		if hasDigit(run) && run != strings.ToLower(run) && run != strings.ToUpper(run) {
 			return "?"
 		}
 		return run
 	})
-	return keyWord.ReplaceAllStringFunc(text, func(word string) string {
+	return keyWord().ReplaceAllStringFunc(text, func(word string) string {
 		isBinary := strings.ContainsFunc(word, func(r rune) bool { return r == '\uFFFD' || !strconv.IsPrint(r) })
 		if hasDigit(word) || len(word) >= longWord || isBinary {
 			return "?"

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 	"pinyon/models/internal/decode"
 	"pinyon/oracles/rule"
 )
@@ -300,14 +300,14 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 }
 
 // jsonNumber is JSON's grammar of numbers without a sign.
-var jsonNumber = regexp.MustCompile(`^(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
+var jsonNumber = lazyregexp.New(`^(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
 
 func (c *exprCompiler) literal(e *ast.BasicLit) (*expr, error) {
 	x := &expr{op: opLiteral, kind: numberKind, text: e.Value}
 	var err error
 	switch e.Kind {
 	case token.INT, token.FLOAT:
-		if !jsonNumber.MatchString(e.Value) {
+		if !jsonNumber().MatchString(e.Value) {
 			return nil, c.errorf(e.Pos(), "%s is not a JSON number, such as 12, 0.5 or 1e9", e.Value)
 		}
 		if x.lit, err = history.Number(e.Value); err != nil {

@@ -4,13 +4,13 @@ package faults
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/reading"
 )
 
@@ -141,10 +141,10 @@ func readFaultNote(note history.Note, known []string) faultNote {
 }
 
 var (
-	linkPattern   = regexp.MustCompile(`^[^\s>]*[^\s>-]>[^\s>]+$`)
-	grudgePattern = regexp.MustCompile(`([\w.-]+)"? #[{\[]([^}\]]*)`)
-	namePattern   = regexp.MustCompile(`[\w.-]+`)
-	nodePattern   = regexp.MustCompile(`^([A-Za-z][\w.-]*\d[\w.:-]*|\d+(\.\d+){3}(:\d+)?)$`)
+	linkPattern   = lazyregexp.New(`^[^\s>]*[^\s>-]>[^\s>]+$`)
+	grudgePattern = lazyregexp.New(`([\w.-]+)"? #[{\[]([^}\]]*)`)
+	namePattern   = lazyregexp.New(`[\w.-]+`)
+	nodePattern   = lazyregexp.New(`^([A-Za-z][\w.-]*\d[\w.:-]*|\d+(\.\d+){3}(:\d+)?)$`)
 )
 
 // faultLinks finds the links in a detail: "n1>n2 n2>n1", the sides of a partition,
@@ -159,16 +159,16 @@ func faultLinks(v history.Value) (links []faultLink) {
 	}
 	text, _ := v.Str()
 	for _, w := range strings.Fields(text) {
-		if from, to, _ := strings.Cut(w, ">"); linkPattern.MatchString(w) {
+		if from, to, _ := strings.Cut(w, ">"); linkPattern().MatchString(w) {
 			links = append(links, faultLink{from, to})
 		}
 	}
-	for _, m := range grudgePattern.FindAllStringSubmatch(text, -1) {
-		cross(namePattern.FindAllString(m[2], -1), m[1:2])
+	for _, m := range grudgePattern().FindAllStringSubmatch(text, -1) {
+		cross(namePattern().FindAllString(m[2], -1), m[1:2])
 	}
 	members, _ := v.Members()
 	for _, m := range members {
-		if name := reading.Spelling(m.Key); m.Value.Kind() == history.KindSet && name != "nodes" || nodePattern.MatchString(name) {
+		if name := reading.Spelling(m.Key); m.Value.Kind() == history.KindSet && name != "nodes" || nodePattern().MatchString(name) {
 			cross(plainNames(m.Value), []string{name})
 		} else {
 			links = append(links, faultLinks(m.Value)...)
@@ -189,7 +189,7 @@ func faultLinks(v history.Value) (links []faultLink) {
 // faultNodes finds the nodes in a detail: "[n1 n2]", a name, a list, a field such
 // as "node", or the keys of a map.
 func faultNodes(v history.Value, known []string) (nodes []string) {
-	isNode := func(s string) bool { return slices.Contains(known, s) || nodePattern.MatchString(s) }
+	isNode := func(s string) bool { return slices.Contains(known, s) || nodePattern().MatchString(s) }
 	if s, ok := v.Str(); ok && strings.HasPrefix(s, "[") {
 		return strings.Fields(strings.Trim(s, "[]"))
 	} else if isNode(s) {

@@ -4,13 +4,13 @@ package propose
 // a column, and is named by the path that a mapping would use.
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 )
 
@@ -116,12 +116,12 @@ func (r *row) addParts(path string, parts []logtext.Part) (leaves []string) {
 }
 
 // printedObject matches the start of a text that has fields, such as {'a': 1}, a=1 or Result(a=1).
-var printedObject = regexp.MustCompile(`^(\{.*[:=].*\}$|[\w.-]+=[^=]|\w+[({\[]\w+=.*[)}\]]$)`)
+var printedObject = lazyregexp.New(`^(\{.*[:=].*\}$|[\w.-]+=[^=]|\w+[({\[]\w+=.*[)}\]]$)`)
 
 // fieldsOf returns the fields of an object, or of a text that is a printed object.
 func fieldsOf(v history.Value) []logtext.Part {
 	if text, _ := v.Str(); v.Kind() == history.KindObject || v.Kind() == history.KindMap ||
-		printedObject.MatchString(text) {
+		printedObject().MatchString(text) {
 		return logtext.Parts(v)
 	}
 	return nil

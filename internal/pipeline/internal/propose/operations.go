@@ -8,12 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -337,7 +337,7 @@ func (t *table) openCells(op *operation) {
 }
 
 // replyWithData matches a reply such as INSERTED 7 or VALUE k 0 1 x.
-var replyWithData = regexp.MustCompile(`^(VALUE|RESERVED|INSERTED|FOUND|OK) [^(]|^\w+ [\w-]+=\S`)
+var replyWithData = lazyregexp.New(`^(VALUE|RESERVED|INSERTED|FOUND|OK) [^(]|^\w+ [\w-]+=\S`)
 
 // hasWords reports whether a cell is a text whose words are arguments or results of their own.
 func hasWords(r *row, column string) bool {
@@ -351,5 +351,5 @@ func hasWords(r *row, column string) bool {
 	case named(column, "compare cmp condition cond precondition if") && !named(column, "expression"):
 		return strings.Contains(text, "=")
 	}
-	return isResult(column) && replyWithData.MatchString(text)
+	return isResult(column) && replyWithData().MatchString(text)
 }

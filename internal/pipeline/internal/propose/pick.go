@@ -4,10 +4,10 @@ package propose
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -81,11 +81,11 @@ func (t *table) chooseFlag(question, flag string, values ...string) string {
 }
 
 // unnamedPart matches the end of a path that names nothing: a position, or a type as DynamoDB and MongoDB write it.
-var unnamedPart = regexp.MustCompile(`(\.(\d+|\*|[SNB]|BOOL|\$number\w+|\$oid|(string|integer)Value))+$`)
+var unnamedPart = lazyregexp.New(`(\.(\d+|\*|[SNB]|BOOL|\$number\w+|\$oid|(string|integer)Value))+$`)
 
 // ownName returns the last name in a path: pk for Item.pk.S.
 func ownName(column string) string {
-	column = unnamedPart.ReplaceAllString(column, "")
+	column = unnamedPart().ReplaceAllString(column, "")
 	return column[strings.LastIndex(column, ".")+1:]
 }
 

@@ -4,12 +4,12 @@ package propose
 // is a success as an errno, and a no as a count of rows.
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 )
 
@@ -56,7 +56,7 @@ func statusRoleOf(column string) statusRole {
 
 // isInDocument reports whether a column is a field of a stored document, which may have any name.
 func isInDocument(column string) bool {
-	column = unnamedPart.ReplaceAllString(column, "")
+	column = unnamedPart().ReplaceAllString(column, "")
 	parent := column[:max(0, strings.LastIndex(column, "."))]
 	return parent != "" && !under(parent, "error err") &&
 		named(parent, "doc document item set inc source data value content fields filter attributes replacement bins")
@@ -82,26 +82,26 @@ const (
 // guessWord is history.GuessWord, which is slow.
 var guessWord = memoized(history.GuessWord)
 
-var errorText = regexp.MustCompile(`(?i:err\b|error|exception|fail|invalid|refused|denied|timed? ?out)|` +
+var errorText = lazyregexp.New(`(?i:err\b|error|exception|fail|invalid|refused|denied|timed? ?out)|` +
 	`^(-?ERR|E[A-Z]{2,}$)|^-?[A-Z]{4,} [A-Za-z]+ [A-Za-z]`)
 
 func looksLikeError(text string) bool {
 	word := guessWord(text)
-	return errorText.MatchString(text) || !isNumber(text) && (word == history.WordError || word == history.WordTimeout)
+	return errorText().MatchString(text) || !isNumber(text) && (word == history.WordError || word == history.WordTimeout)
 }
 
 // isIndefinite reports whether a text says that an operation may or may not have taken effect.
 func isIndefinite(text string) bool { return len(text) > 4 && guessWord(text) == history.WordTimeout }
 
 // rowCount matches the ways in which SQL clients and redis-cli print a count.
-var rowCount = regexp.MustCompile(`(?i)^(?:(?:query )?ok,? )?\(?(\d+) (?:rows?|row\(s\)|records?|documents?)\b|` +
+var rowCount = lazyregexp.New(`(?i)^(?:(?:query )?ok,? )?\(?(\d+) (?:rows?|row\(s\)|records?|documents?)\b|` +
 	`^(?:insert|update|delete|select|upsert|merge)(?: 0)? (\d+)$|^\(integer\) (\d+)$|^rows matched: (\d+)|` +
 	`^(?:rows ?affected|affected ?rows|rowcount)[:= ]+(\d+)$`)
 
 // signalOf returns what a filled cell signals in a column with this role.
 func signalOf(text string, role statusRole) signal {
 	word := guessWord(text)
-	if m := rowCount.FindStringSubmatch(text); m != nil {
+	if m := rowCount().FindStringSubmatch(text); m != nil {
 		text = strings.Join(m[1:], "")
 		word = history.WordOfText(text)
 		role = answerRole
@@ -109,7 +109,7 @@ func signalOf(text string, role statusRole) signal {
 	isFlag := word == history.WordYes || word == history.WordNo
 	switch {
 	// Only prose is a mere remark. A single word may be the answer.
-	case role == remarkRole && word == history.WordOther && strings.Contains(text, " ") && !errorText.MatchString(text):
+	case role == remarkRole && word == history.WordOther && strings.Contains(text, " ") && !errorText().MatchString(text):
 		return silent
 	case role == doubtRole:
 		return map[bool]signal{true: indefinite, false: silent}[word != history.WordNo]

@@ -6,11 +6,11 @@ package propose
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -70,7 +70,7 @@ func (t *table) findPlaceholders(op *operation) {
 	zeroIsData := op.is("get") && !t.has("delete")
 	for _, r := range filling(op.rows, out) {
 		text := r.text(out)
-		isOdd := text == "0" && !zeroIsData || text == "-1" || decoratedWord.MatchString(text)
+		isOdd := text == "0" && !zeroIsData || text == "-1" || decoratedWord().MatchString(text)
 		isCandidate := isOdd && !t.written[r.value(out)] && r.returned && t.signalIn(r, out) == silent
 		readings := []signal{notFound, answered}
 		if text == "0" { // another run may well write 0, and the user may keep the mapping for it
@@ -84,7 +84,7 @@ func (t *table) findPlaceholders(op *operation) {
 }
 
 // decoratedWord matches a word between signs, such as <none> or __absent__, or only signs.
-var decoratedWord = regexp.MustCompile(`^[^\pL\pN"'\[{]+(\pL[\pL _-]*[^\pL\pN]+)?$`)
+var decoratedWord = lazyregexp.New(`^[^\pL\pN"'\[{]+(\pL[\pL _-]*[^\pL\pN]+)?$`)
 
 // findStatusColumns gives the role outcome to the columns that say how the rows of an operation ended.
 func (t *table) findStatusColumns(op *operation) {
@@ -144,7 +144,7 @@ func (t *table) signalIn(r *row, column string) signal {
 func isZero(text string) bool { return text == "0" || text == "000" || text == "0.0" }
 
 // httpStatus matches an HTTP status, with or without its reason.
-var httpStatus = regexp.MustCompile(`^[1-5]\d\d(\.0$| |$)`)
+var httpStatus = lazyregexp.New(`^[1-5]\d\d(\.0$| |$)`)
 
 // signalOfZero returns what 0 signals in a column of HTTP statuses, and silent for any other column. HTTP has no such
 // status, so clients log it if no response came.
@@ -153,7 +153,7 @@ func (t *table) signalOfZero(column string) signal {
 		return known
 	}
 	others := where(texts(t.rows, column), not(isZero))
-	statuses := where(others, httpStatus.MatchString)
+	statuses := where(others, httpStatus().MatchString)
 	hasOnlyStatuses := len(statuses) > 0 && len(statuses) == len(others)
 	hasSuccess := slices.ContainsFunc(statuses, func(status string) bool { return strings.HasPrefix(status, "20") })
 	found := silent

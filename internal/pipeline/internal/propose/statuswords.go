@@ -6,9 +6,10 @@ package propose
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // assignStatuses maps the columns of statuses and their words.
@@ -89,14 +90,14 @@ func (t *table) withMeanings(meanings map[string]string, column string, rows []*
 
 // unfitForCommand matches what should not be in a command line: an address, which may have a password in it, and
 // characters that are not printed as they are.
-var unfitForCommand = regexp.MustCompile(`\S*://|\S*@|[^ -~]|::|##|\{"\$`)
+var unfitForCommand = lazyregexp.New(`\S*://|\S*@|[^ -~]|::|##|\{"\$`)
 
 // shortened returns the status of a row, or a start of it followed by * if it is long or unfit for a command line.
 func (t *table) shortened(r *row, column string) string {
 	const longest = 60
 	text := r.text(column)
 	end := min(len(text), longest)
-	if at := unfitForCommand.FindStringIndex(text); at != nil {
+	if at := unfitForCommand().FindStringIndex(text); at != nil {
 		end = min(end, at[0])
 	}
 	if end == len(text) {

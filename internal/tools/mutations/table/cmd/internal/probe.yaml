@@ -102,6 +102,6 @@
 
 - rule: "Probe: only a conflict prevents an anomaly by an error."
   file: sql_interleave.go
-  old: 'conflictError.MatchString(a.err)'
-  new: 'conflictError.MatchString(a.err) || a.err != ""'
+  old: 'conflictError().MatchString(a.err)'
+  new: 'conflictError().MatchString(a.err) || a.err != ""'
   test: TestAnErrorIsNotAPrevention
