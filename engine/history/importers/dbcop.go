@@ -250,7 +250,8 @@ func dbcopStepOf(event history.Literal) (step dbcopStep, ok bool) {
 	}
 	if count == 1 {
 		verb := fName(name.Value())
-		step = dbcopStep{write: verb == "Write", key: access.Get("variable").Value(), value: access.Get("version").Value()}
+		step = dbcopStep{key: access.Get("variable").Value(), value: access.Get("version").Value()}
+		step.write = verb == "Write"
 		ok = verb == "Write" || verb == "Read"
 	} else {
 		step = dbcopStep{key: event.Get("variable").Value(), value: event.Get("value").Value()}

@@ -27,7 +27,8 @@ type ednLine struct {
 // operation without an answer ends with an :info line: where the file had one,
 // else at the end.
 func ednLines(h *history.Records) []ednLine {
-	var events, open []ednLine
+	events := make([]ednLine, 0, 2*len(h.Ops))
+	var open []ednLine
 	for i := range h.Ops {
 		call, done := ednLine{index: int32(i)}, ednLine{index: int32(i), isDone: true}
 		if h.Order == history.ByLine {
@@ -48,7 +49,10 @@ func ednLines(h *history.Records) []ednLine {
 	}
 	id := func(l ednLine) int64 { return h.ID(int(l.index)) }
 	algo.SortStableFunc(events, func(a, b ednLine) int {
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.level, b.level), eventRank(a)-eventRank(b), cmp.Compare(id(a), id(b)))
+		if a.at != b.at { // cmp.Or would work out all of its arguments
+			return cmp.Compare(a.at, b.at)
+		}
+		return cmp.Or(cmp.Compare(a.level, b.level), eventRank(a)-eventRank(b), cmp.Compare(id(a), id(b)))
 	})
 	algo.SortStableFunc(open, func(a, b ednLine) int {
 		return cmp.Or(cmp.Compare(h.Ops[a.index].Invoke, h.Ops[b.index].Invoke), cmp.Compare(id(a), id(b)))
@@ -58,17 +62,21 @@ func ednLines(h *history.Records) []ednLine {
 
 // setLevels numbers the events of each process that share a time.
 func setLevels(h *history.Records, events []ednLine) {
-	order := algo.Identity(len(events))
-	algo.Sort32StableFunc(order, func(a, b int32) int {
-		x, y := events[a], events[b]
-		p, q := &h.Ops[x.index], &h.Ops[y.index]
-		return cmp.Or(cmp.Compare(p.Process, q.Process), cmp.Compare(p.Invoke, q.Invoke),
-			cmp.Compare(ending(p), ending(q)), cmp.Compare(x.index, y.index)) // stable: its call before its return
-	})
-	for k := 1; k < len(order); k++ {
-		before, e := events[order[k-1]], &events[order[k]]
-		if h.Ops[before.index].Process == h.Ops[e.index].Process && before.at == e.at {
-			e.level = before.level + 1
+	byProcess := map[int][]int32{} // each list is nearly always sorted already
+	for k, e := range events {
+		process := h.Ops[e.index].Process
+		byProcess[process] = append(byProcess[process], int32(k))
+	}
+	for _, order := range byProcess {
+		algo.Sort32StableFunc(order, func(a, b int32) int {
+			p, q := &h.Ops[events[a].index], &h.Ops[events[b].index]
+			// Stable: by the index of the operation, and its call before its return.
+			return cmp.Or(cmp.Compare(p.Invoke, q.Invoke), cmp.Compare(ending(p), ending(q)))
+		})
+		for k := 1; k < len(order); k++ {
+			if before, e := events[order[k-1]], &events[order[k]]; before.at == e.at {
+				e.level = before.level + 1
+			}
 		}
 	}
 }

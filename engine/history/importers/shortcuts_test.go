@@ -22,7 +22,8 @@ func jumble(r *rand.Rand, pieces ...string) string {
 func TestISODatesEqualGeneralOnes(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	parts := [][]string{
-		{"2026", "2024", "1699", "1700", "2250", "2251", "+026"}, {"-02-28", "-02-29", "-13-01", "-12-31", "/01/02", "-1-002"},
+		{"2026", "2024", "1699", "1700", "2250", "2251", "+026"},
+		{"-02-28", "-02-29", "-13-01", "-12-31", "/01/02", "-1-002"},
 		{"T", " ", "t", ","}, {"00", "23", "24", "1", "007"}, {":00", ":59", ":60", ""}, {":00", ":59", ":60", ":5"},
 		{"", "", ".", ".5", ",5", ".123456789", ".1234567899", ".1.2", "7", ",12345"},
 		{"", "Z", "z", " Z", "+01:30", "-23:59", "+24:00", "+01:60", "+0130", "+01", "+-1:00", " UTC", "Z[UTC]"},
@@ -49,7 +50,8 @@ func TestLogfmtPiecesEqualThoseOfAPattern(t *testing.T) {
 	pattern := regexp.MustCompile(`([\w.@-]+)=("(?:[^"\\]|\\.)*"|\S*)|(\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\S+)|\S+`)
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 20_000 {
-		line := jumble(r, "a", "Z_.@-7=", "=", `"`, `="`, `\`, " ", "\t", "\v", "é", "\xff", "2026-01-02", " 10:", "T10:0") + "\n"
+		line := jumble(r, "a", "Z_.@-7=", "=", `"`, `="`, `\`, " ", "\t", "\v", "é", "\xff",
+			"2026-01-02", " 10:", "T10:0") + "\n"
 		var want []logfmtPiece
 		for _, m := range pattern.FindAllStringSubmatchIndex(line, -1) {
 			piece := logfmtPiece{at: m[0], value: line[m[0]:m[1]], isDate: m[6] >= 0}
@@ -68,7 +70,8 @@ func TestLogfmtPiecesEqualThoseOfAPattern(t *testing.T) {
 func TestEDNLiteralsEqualGeneralOnes(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 50_000 {
-		text := jumble(r, "[", "]", "[1 ", "]", " ", ",", ":a", "0", "-7", "nil", `"b"`, "true", ".5", ";", "{", "}", "#_")
+		text := jumble(r, "[", "]", "[1 ", "]", " ", ",", ":a", "0", "-7", "nil", `"b"`, "true", ".5",
+			";", "{", "}", "#_")
 		want, wantErr := ParseEDN(text)
 		if got, err := parseEDNLiteral(text); (err == nil) != (wantErr == nil) || got != want.Literal() {
 			t.Fatalf("%q: got %s, %v; want %s, %v", text, got, err, want.Text(), wantErr)

@@ -115,7 +115,8 @@ func (s *source) logfmtRows(visit func(*tableRow) error) error {
 				words++
 				field.key = "word" + strconv.Itoa(words)
 			}
-			if loose := (looseWord{unquoted, field.key}); piece.name == "" && unquoted != "" && s.looseWords[loose] == 0 {
+			loose := looseWord{unquoted, field.key}
+			if piece.name == "" && unquoted != "" && s.looseWords[loose] == 0 {
 				s.looseWords[loose] = row.line
 			}
 			if slices.ContainsFunc(row.fields, func(other entry) bool { return other.key == field.key }) {
