@@ -3,6 +3,7 @@ package consistency_test
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"pinyon/consistency/internal/strategy"
 	"pinyon/engine/brute"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
@@ -259,5 +261,31 @@ func endTurnsFirst[P plan.Problem](t *testing.T, rows []plan.Strategy[P], names 
 			return row.Run(p)
 		}
 		t.Cleanup(func() { rows[i] = row })
+	}
+}
+
+// At pram, one order for all processes costs far less than a search for the view of each.
+func TestPramPassesByOneOrderIfReadsAreOnlyLate(t *testing.T) {
+	text := `{"pinyon":"history","version":1,"model":"register"}` + "\n"
+	const line = `{"process":%d,"f":%q,%q:%d,"invoke":%d,"return":%d,"outcome":"ok"}` + "\n"
+	for i := range 40 {
+		text += fmt.Sprintf(line, 0, "write", "in", i, 4*i, 4*i+1)
+		text += fmt.Sprintf(line, 1, "read", "out", max(i-1, 0), 4*i+2, 4*i+3)
+	}
+	h, err := history.ReadNative("late.jsonl", strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	register, _ := models.Lookup("register")
+	s, err := register.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := consistency.CheckSubject(t.Context(), s, must("pram"), consistency.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v.Kind != spec.Consistent || v.Parts[0].Engine != "ordered-sequential" || evidence(s, "pram", v, nil) != nil {
+		t.Errorf("the verdict is %v, by %s", v.Kind, v.Parts[0].Engine)
 	}
 }
