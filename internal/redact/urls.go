@@ -154,7 +154,7 @@ var (
 		`://[^\s"/?:]*(?::[^\s"]*)?@`)
 	// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name
 	// and the value.
-	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
+	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&?#]*[^&?#.,:;)])`)
 )
 
 // maskKeysInQueries replaces the value of each parameter of a URL by Mask, if it is named like a secret or looks like a key.
@@ -168,7 +168,7 @@ func maskKeysInQueries(text string) string {
 			parts := parameter().FindStringSubmatch(match)
 			name, value := parts[1], parts[2]
 			looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
-			if looksLikeKey || name == "sig" || namedArgument().MatchString(name) {
+			if looksLikeKey || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
 				return strings.TrimSuffix(match, value) + Mask
 			}
 			return match
