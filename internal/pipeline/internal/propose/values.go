@@ -107,8 +107,11 @@ func (t *table) isWrittenField(column string) bool {
 // the texts on the other side: those that were read if op writes, and the reverse.
 func (t *table) pickValue(op *operation, role string, others []string, fits test) string {
 	// A text that all rows of a key have, such as the number of a trial, is shared by reads and writes whatever it means.
-	// Taken for the value, it would let every read pass.
-	isShared := func(c string) bool { return op.hasOneOf(others)(c) && !t.isFixedByKey(c) }
+	// Taken for the value, it would let every read pass. But if each key is written once, there may be nothing else.
+	hasVarying := slices.ContainsFunc(t.free(op), not(t.isFixedByKey))
+	isShared := func(c string) bool {
+		return op.hasOneOf(others)(c) && !(t.isFixedByKey(c) && (hasVarying || len(texts(t.rows, c)) == 1))
+	}
 	isOnItsSide := func(c string) bool { return isOfResponse(c) == (role == "out") }
 	isSuggested := func(c string) bool {
 		return isPositional(c) || isInDocument(c) || t.isWrittenField(c) || named(c, requestWords) ||
