@@ -388,6 +388,7 @@ lagging-replica:
 late-job:
   status: 3
   test: harness/internal/race TestTheOtherCallMayComeBeforeAJob
+  asserts: '[late-job]'
 
 late-write:
   check: late.jsonl

@@ -29,7 +29,8 @@ func additionsIn(trace []statement, ignoredTables []string) (additions []stateme
 	for i, s := range trace {
 		// A row that the call removes again is a lock, or a draft.
 		removesIt := func(later statement) bool {
-			return s.IsInsert && later.IsDelete && slices.Equal(later.Changes, s.Changes)
+			hasRemoved := later.IsDelete && !later.IsUndone && (later.Rows == nil || *later.Rows > 0)
+			return s.IsInsert && hasRemoved && slices.Equal(later.Changes, s.Changes)
 		}
 		isItsTable := func(table string) bool { return strings.EqualFold(table, tableOf(s)) }
 		if s.AddsUp && s.isParticularChange() && !slices.ContainsFunc(ignoredTables, isItsTable) &&

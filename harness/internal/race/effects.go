@@ -27,25 +27,41 @@ type effect struct {
 }
 
 // A write is probed in several rounds, since it may change a field only if that has a certain value.
-const probesPerWrite = 3
+const probesPerWrite = 6
 
 // probeWrites sets effects. It comes last, when all noise is known.
-func (pl *player) probeWrites(ctx context.Context) error {
-	pl.effects = map[string]effect{}
-	for some := range slices.Chunk(slices.Repeat(pl.writes(), probesPerWrite), max(1, pl.batchSize-1)) {
+func (pl *player) probeWrites(ctx context.Context) (err error) {
+	if pl.effects, err = pl.effectsOf(ctx, pl.writes()); err != nil {
+		return err
+	}
+	// A field with the time of day may have moved on during the calls, which hardly happens twice.
+	suspects := algo.Filter(pl.writes(), func(write string) bool { return pl.effects[write].hidden != nil })
+	again, err := pl.effectsOf(ctx, suspects)
+	for write, second := range again {
+		first := pl.effects[write]
+		first.hidden = algo.Filter(first.hidden, func(f field) bool { return slices.Contains(second.hidden, f) })
+		pl.effects[write] = first
+	}
+	return err
+}
+
+// effectsOf probes each of the writes probesPerWrite times.
+func (pl *player) effectsOf(ctx context.Context, writes []string) (map[string]effect, error) {
+	effects := map[string]effect{}
+	for some := range slices.Chunk(slices.Repeat(writes, probesPerWrite), pl.batchSize) {
 		found, err := pl.probe(ctx, some)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for i, write := range some {
-			earlier, isKnown := pl.effects[write]
-			pl.effects[write] = effect{
+			earlier, isKnown := effects[write]
+			effects[write] = effect{
 				hidden:    sortedFields(slices.Concat(earlier.hidden, found[i].hidden)),
 				isMissing: found[i].isMissing && (earlier.isMissing || !isKnown),
 			}
 		}
 	}
-	return nil
+	return effects, nil
 }
 
 // probe plays a round for each of the writes. The rounds are not kept, since the first read may fill a cache, and so
@@ -53,9 +69,6 @@ func (pl *player) probeWrites(ctx context.Context) error {
 func (pl *player) probe(ctx context.Context, writes []string) (effects []effect, _ error) {
 	defer pl.removeAll(ctx)
 	rounds := algo.Map(writes, func(string) *round { return &round{} })
-	if pl.batchSize > 1 {
-		rounds = append(rounds, &round{}) // it gets no calls, and so shows what changes meanwhile, such as the time of day
-	}
 	for _, r := range rounds {
 		if err := pl.play(ctx, r); err != nil {
 			return nil, err
@@ -65,7 +78,7 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 	if err != nil {
 		return nil, err
 	}
-	for i, r := range rounds[:len(writes)] {
+	for i, r := range rounds {
 		plan := pl.scheduler().serialRound(nil, pl.orderToProbe(writes[i])).Plan
 		r.Calls = plan.Calls
 		r.Job = plan.Job
@@ -80,13 +93,10 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 	// A field that changes by itself, as a count of views or a random choice does, shows nothing about a write.
 	const rereads = 10
 	var moving []field
-	if control := len(writes); control < len(rounds) {
-		moving, _ = ignoredChanges(before[control], after[control], nil)
-	}
 	for read := 0; ; read++ {
 		effects = nil
 		isSettled := true
-		for i, r := range rounds[:len(writes)] {
+		for i, r := range rounds {
 			touched, replaced := ignoredChanges(before[i], after[i], moving)
 			// The second of two calls may rightly undo the first.
 			looksIdle := len(r.Calls) == 1 && slices.EqualFunc(before[i], after[i], pl.areSame)

@@ -91,20 +91,20 @@ func (e *evidence) newErrorIn(j judgment, matches func(*observation) bool) int {
 		if !j.isUnusual[client] || !matches(reply) {
 			continue
 		}
-		// The only serial error of a search may be a gateway's, and must not excuse a deadlock in every round.
-		if e.serialShare(j.round, client) == 0 || isServerError(reply) && e.countSerialErrors() == 1 {
+		if e.serialShare(j.round, client) == 0 || isServerError(reply) && e.areSerialErrorsStray(j.pair) {
 			return client
 		}
 	}
 	return -1
 }
 
-// countSerialErrors counts the serial rounds in which a call has failed in a way that may be chance.
-func (e *evidence) countSerialErrors() (count int) {
-	for _, rounds := range e.serial {
-		count += algo.Count(rounds, (*round).hasTransientError)
-	}
-	return count
+// areSerialErrorsStray reports whether the serial rounds have too few errors to excuse those of a pair's concurrent rounds.
+// A gateway's occasional error must not hide a deadlock.
+func (e *evidence) areSerialErrorsStray(p *pair) bool {
+	count := func(rounds []*round) int { return algo.Count(rounds, (*round).hasTransientError) }
+	own := slices.Concat(algo.Map(e.distinct(bothOrders(p.calls)), func(order []Call) []*round { return e.serialRounds(order...) })...)
+	isOnlyOne := count(slices.Concat(slices.Collect(maps.Values(e.serial))...)) == 1
+	return isOnlyOne || 4*count(p.concurrent) > 3*len(p.concurrent) && count(own) <= max(1, len(own)/8)
 }
 
 func isServerError(reply *observation) bool {

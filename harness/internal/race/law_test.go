@@ -388,8 +388,9 @@ func TestRepliesAreComparedWithTheNearestOrderOfOneWrite(t *testing.T) {
 
 // Waits take no real time in a bubble.
 func TestABatchCostsOneWait(t *testing.T) {
-	// Each of the six pairs takes ten rounds, so two fit into a batch, and a third would be split.
-	const waitsOfTrial, batches, waitsOfProbe = 2, 3, 2
+	// Each of the six pairs takes ten rounds, so two fit into a batch, and a third would be split. The probes of the
+	// seven writes take two batches, each of which is read before and after its calls.
+	const waitsOfTrial, batches, waitsOfProbe = 2, 3, 4
 	s := generate(1, "lock")
 	s.noise = [3][]noiseMaker{}
 	s.api.Writes = nil

@@ -294,17 +294,42 @@ func TestASearchThatStopsAtAnyRoundIsNoPass(t *testing.T) {
 	})
 }
 
-func TestOneSerialErrorExcusesNoDeadlock(t *testing.T) {
-	hasFailed := false
-	s := &scripted{writes: []string{"a"}, play: func(p Plan, replies []Reply) (any, Log) {
-		if p.IsConcurrent || len(p.Calls) == 2 && !hasFailed {
-			hasFailed = hasFailed || !p.IsConcurrent
-			replies[1] = Reply{Status: 500, Error: "deadlock", End: 1}
+func TestStraySerialErrorsExcuseNoDeadlock(t *testing.T) {
+	for _, strayIn := range [][]int{{2}, {1, 2}} { // the first round with so many calls
+		s := &scripted{writes: []string{"a"}, play: func(p Plan, replies []Reply) (any, Log) {
+			if at := slices.Index(strayIn, len(p.Calls)); p.IsConcurrent || at >= 0 {
+				replies[len(replies)-1] = Reply{Status: 500, Error: "deadlock", End: 1}
+				if !p.IsConcurrent {
+					strayIn = slices.Delete(strayIn, at, at+1)
+				}
+			}
+			return "done", Log{}
+		}}
+		if result, shown := s.find(t, Options{}); result.Verdict() != spec.Violation {
+			t.Error(shown)
 		}
+	}
+}
+
+// stocked is a service whose write lowers a stock that all rounds share.
+type stocked struct {
+	*scripted
+	stock int
+}
+
+func (s *stocked) Read(_ context.Context, round int) ([]Reply, error) {
+	return []Reply{{Status: 200, Value: map[string]any{"status": s.states[round], "stock": s.stock}}}, nil
+}
+
+func TestAFieldThatAllRoundsShareIsNoPass(t *testing.T) {
+	s := &stocked{}
+	s.scripted = &scripted{writes: []string{"a"}, play: func(Plan, []Reply) (any, Log) {
+		s.stock--
 		return "done", Log{}
 	}}
-	if result, shown := s.find(t, Options{}); result.Verdict() != spec.Violation {
-		t.Error(shown)
+	result, err := Find(t.Context(), s, Options{Rounds: DefaultRounds})
+	if err != nil || !strings.Contains(strings.Join(result.WarningLines(), ""), "a changes what was ignored as noise (all.stock)") {
+		t.Errorf("got %+v, %v", result, err)
 	}
 }
 
@@ -328,5 +353,9 @@ func TestARowThatTheCallRemovesAgainIsNotCounted(t *testing.T) {
 	unlock.IsDelete = true
 	if counted := additionsIn([]statement{{Statement: lock}, {Statement: unlock}}, nil); counted != nil {
 		t.Errorf("got %v", counted)
+	}
+	unlock.Rows = new(0)
+	if counted := additionsIn([]statement{{Statement: lock}, {Statement: unlock}}, nil); len(counted) != 1 {
+		t.Errorf("beside a delete of no row, got %v", counted)
 	}
 }
