@@ -347,3 +347,14 @@ func TestAWriteThatIsTurnedAwayHasFailed(t *testing.T) {
 		expect(t, shown, c.says)
 	}
 }
+
+func TestThePathsOfLogins(t *testing.T) {
+	for path, want := range map[string]bool{
+		"/login/index.php": true, "/wp-login.php": true, "/realms/a/auth": true, "/sso/": true,
+		"/admin/auth/user/": false, "/settings/sso/providers": false, "/logins": false,
+	} {
+		if loginPath().MatchString(path) != want {
+			t.Errorf("%s is taken for a login: %t", path, !want)
+		}
+	}
+}

@@ -133,7 +133,7 @@ func (x *exchange) isRefused() bool {
 var (
 	// loginPath matches the path of a page at which a user logs in, and sessionPath that of a request which rightly leads
 	// there.
-	loginPath   = lazyregexp.New(`(?i)/((wp-)?log[-_]?(in|on)|sign[-_]?in|sso|sessions?/new)(\.\w+)?(/|$)|/auth(orize|enticate)?/?$`)
+	loginPath   = lazyregexp.New(`(?i)/((wp-)?log[-_]?(in|on)|sign[-_]?in|sessions?/new)(\.\w+)?(/|$)|/(sso|auth(orize|enticate)?)/?$`)
 	sessionPath = lazyregexp.New(`(?i)(log|sign)[-_]?(out|off|up)|session|password|register`)
 )
 

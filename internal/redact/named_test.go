@@ -79,6 +79,7 @@ func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 		"https://h/x?t=eyJhbGci.eyJzdWIi.SflKxw&code=Zq8vT3mK~xW5 failed":                    "https://h/x?t=***&code=*** failed",
 		"https://app:/word@h and https://app:7/word@h":                                       "https://***@h and https://***@h",
 		"https://h/?Sig=word&to=/y?pw=word&a=b#token=abc":                                    "https://h/?Sig=***&to=/y?pw=***&a=b#token=***",
+		"https://h/?pw=#word&api_key=ab?cd&key=Zq8v#T3mKxW5aa77":                             "https://h/?pw=***&api_key=***&key=***",
 		"pg://app:/word@db":                                                                  "pg://***@db",
 		"pg://app:a@b?c@db":                                                                  "pg://***@db",
 		"https://h/x?sig=hunter2&key=12345678901&n=1234567&node=n1&sslmode=require: refused": "https://h/x?sig=***&key=***&n=1234567&node=n1&sslmode=require: refused",

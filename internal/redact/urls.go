@@ -154,7 +154,7 @@ var (
 		`://[^\s"/?:]*(?::[^\s"]*)?@`)
 	// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name
 	// and the value.
-	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&?#]*[^&?#.,:;)])`)
+	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
 )
 
 // maskKeysInQueries replaces the value of each parameter of a URL by Mask, if it is named like a secret or looks like a key.
@@ -162,17 +162,21 @@ func maskKeysInQueries(text string) string {
 	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "?#") { // far cheaper than the patterns
 		return text
 	}
+	return quotedURL().ReplaceAllStringFunc(text, maskKeysIn)
+}
+
+// maskKeysIn is maskKeysInQueries for one URL.
+func maskKeysIn(url string) string {
 	const longestWithDigit, longestWord = 10, 19
-	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
-		return parameter().ReplaceAllStringFunc(url, func(match string) string {
-			parts := parameter().FindStringSubmatch(match)
-			name, value := parts[1], parts[2]
-			looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
-			if looksLikeKey || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
-				return strings.TrimSuffix(match, value) + Mask
-			}
-			return match
-		})
+	return parameter().ReplaceAllStringFunc(url, func(match string) string {
+		parts := parameter().FindStringSubmatch(match)
+		name, value := parts[1], parts[2]
+		start := strings.TrimSuffix(match, value)
+		looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
+		if looksLikeKey || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
+			return start + Mask
+		}
+		return start + maskKeysIn(value) // a fragment or another query may follow
 	})
 }
 

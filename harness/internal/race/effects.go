@@ -78,6 +78,7 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 	if err != nil {
 		return nil, err
 	}
+	began := time.Now()
 	for i, r := range rounds {
 		plan := pl.scheduler().serialRound(nil, pl.orderToProbe(writes[i])).Plan
 		r.Calls = plan.Calls
@@ -91,7 +92,9 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 		return nil, err
 	}
 	// A field that changes by itself, as a count of views or a random choice does, shows nothing about a write.
+	// It is watched for as long as the calls have taken.
 	const rereads = 10
+	interval := time.Since(began) / rereads
 	var moving []field
 	for read := 0; ; read++ {
 		effects = nil
@@ -106,7 +109,7 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 		if isSettled || read == rereads {
 			return effects, nil
 		}
-		later, err := pl.readAll(ctx, rounds, pl.Settle/rereads)
+		later, err := pl.readAll(ctx, rounds, interval)
 		if err != nil {
 			return nil, err
 		}

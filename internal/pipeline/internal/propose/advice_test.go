@@ -381,3 +381,15 @@ func TestAColumnIsNotTheKeyJustBecauseItIsCalledOne(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNumberOfATrialIsNotProposedAsTheValue(t *testing.T) {
+	e := example{path: filepath.Join(t.TempDir(), "log.csv")}
+	const log = "trial,client,op,key,start_ms,end_ms\n1,a,write,d1,0,4\n1,a,write,d1,10,14\n1,a,read,d1,20,23\n" +
+		"2,a,write,d2,30,34\n2,a,read,d2,40,44\n"
+	if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if message := e.ask(t, nil); !strings.Contains(message, "no column seems to hold the value") {
+		t.Error(message)
+	}
+}

@@ -108,9 +108,9 @@ func (t *table) isWrittenField(column string) bool {
 func (t *table) pickValue(op *operation, role string, others []string, fits test) string {
 	// A text that all rows of a key have, such as the number of a trial, is shared by reads and writes whatever it means.
 	// Taken for the value, it would let every read pass. But if each key is written once, there may be nothing else.
-	hasVarying := slices.ContainsFunc(t.free(op), not(t.isFixedByKey))
+	valuesMustVary := t.writesSomeKeyTwice() || slices.ContainsFunc(t.free(op), not(t.isFixedByKey))
 	isShared := func(c string) bool {
-		return op.hasOneOf(others)(c) && !(t.isFixedByKey(c) && (hasVarying || len(texts(t.rows, c)) == 1))
+		return op.hasOneOf(others)(c) && !(t.isFixedByKey(c) && (valuesMustVary || len(texts(t.rows, c)) == 1))
 	}
 	isOnItsSide := func(c string) bool { return isOfResponse(c) == (role == "out") }
 	isSuggested := func(c string) bool {
@@ -131,6 +131,20 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 			isSuggested, func(c string) bool { return !t.isZeroField(op, c) }, not(isStatus), isShared, isOnItsSide,
 		},
 	})
+}
+
+// writesSomeKeyTwice reports whether two rows store something under one key.
+func (t *table) writesSomeKeyTwice() bool {
+	isWritten := map[string]bool{}
+	for _, op := range t.having(storingVerbs) {
+		for _, r := range op.rows {
+			if isWritten[r.in("key")] {
+				return true
+			}
+			isWritten[r.in("key")] = true
+		}
+	}
+	return false
 }
 
 // isFixedByKey reports whether all rows fill a column, and those of each key with the same text.
