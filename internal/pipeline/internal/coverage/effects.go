@@ -92,10 +92,16 @@ func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
 		}
 	}
 	allAreRead := a == nil || len(a.scans.readers)+len(a.scans.writers) > 0
+	isUntested := map[string]bool{} // the keys on which the check has found that no hint could be wrong either
+	for _, part := range p.Verdict.Parts {
+		if part.Kind == spec.Vacuous && !part.Partly {
+			isUntested[part.Key] = true
+		}
+	}
 	for x := range int32(count) {
 		switch {
 		case e.View.Info[x] || e.isRead(x):
-		case allAreRead || isRead[x]:
+		case (allAreRead || isRead[x]) && !isUntested[e.View.KeyName[e.View.Key[x]]]:
 			read = append(read, x)
 		default:
 			unread = append(unread, x)
