@@ -17,6 +17,8 @@ const (
 	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
+	// otherArguments matches what lies between the name of a program and one of its flags.
+	otherArguments = `(?: [^\n;|&]*?)? ["']?`
 	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
 	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
@@ -34,8 +36,15 @@ var (
 		`\bauthorization: *\w+ ` + namedValue,                        // an HTTP header
 		`:(\S+)@(?:tcp|unix)\(`,                                      // an address for Go's MySQL driver
 	}, "|"))
-	// namedHints has a part of each match of namedSecret, in lower case.
-	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "@tcp(", "@unix("}
+	// clientPassword is like namedSecret, for the clients that take a password after one letter. In other programs, the
+	// same letter may stand for a port.
+	clientPassword = lazyregexp.New(`(?:^|[^\w-])(?:` + strings.Join([]string{
+		`(?:mysql|mariadb)[\w.-]*` + otherArguments + `-p` + namedValue,
+		`(?:mongo\w*|cqlsh|sshpass)` + otherArguments + `-p +` + separateValue,
+		`(?:redis|valkey)-\w+` + otherArguments + `-a +` + separateValue,
+	}, "|") + `)`)
+	// namedHints has a part of each match of those two, in lower case.
+	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-p", "-a", "@tcp(", "@unix("}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
 	// namedArgument matches an argument that names a secret. Its groups are the name, and "=" with the secret, if the
@@ -50,13 +59,14 @@ func isNamedSecret(name, value string) bool {
 		(isUnusual(value) || !vagueName().MatchString(name))
 }
 
-// findNamed returns the secrets that a text names as such.
+// findNamed returns the secrets that a text names as such. They may overlap.
 func findNamed(text string) (matches []match) {
 	lower := strings.ToLower(text)
 	if !slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) }) {
 		return nil // this test is far cheaper than the pattern
 	}
-	for _, at := range namedSecret().FindAllStringSubmatchIndex(text, -1) {
+	found := namedSecret().FindAllStringSubmatchIndex(text, -1)
+	for _, at := range append(found, clientPassword().FindAllStringSubmatchIndex(text, -1)...) {
 		group := slices.DeleteFunc(at[2:], func(offset int) bool { return offset < 0 })
 		m := match{start: group[0], end: group[1]}
 		if isNamedSecret(text[at[0]:m.start], text[m.start:m.end]) {
@@ -72,6 +82,10 @@ func maskNamed(text string) string { return mask(text, findNamed(text)) }
 // namedAmong lists the secrets that the arguments of a program name as such. Unlike findNamed, it knows where an
 // argument with spaces or quotes ends.
 func namedAmong(arguments []string) (secrets []string) {
+	line := strings.Join(arguments, " ")
+	for _, groups := range clientPassword().FindAllStringSubmatch(line, -1) {
+		secrets = append(secrets, strings.Join(groups[1:], ""))
+	}
 	for i, argument := range arguments {
 		for _, m := range findNamed(argument) { // it may be a script, or a connection string
 			secrets = append(secrets, argument[m.start:m.end])

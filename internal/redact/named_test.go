@@ -31,6 +31,11 @@ func TestSecretsAreFoundByTheirNames(t *testing.T) {
 		"a --password -word":                           "a --password ***",
 		`{"password":"ab\"word","a":1}`:                `{"password":"***","a":1}`,
 		`{\"password\":\"ab\\\"word\",\"a\":1}`:        `{\"password\":\"***\",\"a\":1}`,
+		"exec: mysql -h db --token=t0k3n9 -pword -e x": "exec: mysql -h db --token=*** -p*** -e x",
+		"/usr/bin/mariadb-dump -p'two words' shop":     "/usr/bin/mariadb-dump -p'***' shop",
+		"mysql -pword --password=word":                 "mysql -p*** --password=***",
+		"mongosh -u ann -p word":                       "mongosh -u ann -p ***",
+		"redis-cli -p 6379 -a word ping":               "redis-cli -p 6379 -a *** ping",
 		"a --password 123456":                          "a --password ***",
 	} {
 		if got := Command(text); got != want || Command(got) != got {
@@ -44,6 +49,8 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
 		"psql --password -h db",
+		"psql -p5432 && mysql -p shop; ls -pl",
+		"pinyon-mysql -port=3306",
 		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
 		"stale write with token=17",
 		"a --auth basic --option auth=scram --require-auth no",
@@ -67,10 +74,11 @@ func TestNamedArgumentsAreLearned(t *testing.T) {
 
 func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"url":"http://n1:80/kv?user=a@b","code":503}`:                                      `{"url":"http://n1:80/kv?user=a@b","code":503}`,
+		`{"url":"http://n1:80/kv?user=a@b","code":503}`:                                      `{"url":"http://***@b","code":503}`,
+		"https://app:12/word@h":                                                              "https://***@h",
 		"pg://app:12/word@db/x":                                                              "pg://***@db/x",
 		"pg://app:12/ab?word@db/x":                                                           "pg://***@db/x",
-		"GET http://n1:8080/users/ann@example.com: refused":                                  "GET http://n1:8080/users/ann@example.com: refused",
+		"GET http://n1/users/ann@example.com: refused":                                       "GET http://n1/users/ann@example.com: refused",
 		"(see http://h/x?consistency=linearizable&key=account-17).":                          "(see http://h/x?consistency=linearizable&key=account-17).",
 		"pg://h/db?api_key=123456789&pw=word&x=1":                                            "pg://h/db?api_key=***&pw=***&x=1",
 		"https://h/#access_token=word":                                                       "https://h/#access_token=***",

@@ -148,10 +148,9 @@ func maskCredentials(text string) string {
 }
 
 var (
-	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character. But the
-	// path or the query of a web address often has an @, so there a port ends the search, and only the scheme matches.
-	userPart = lazyregexp.New(`(?i)https?://(?:[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?|:\d?/[^\s"]*)?@)?|` +
-		`://[^\s"/?:]*(?::[^\s"]*)?@`)
+	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character, so in
+	// http://host:80/ann@example.com, all that follows the colon may be one.
+	userPart = lazyregexp.New(`://[^\s"/?:]*(?::[^\s"]*)?@`)
 	// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name
 	// and the value.
 	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
@@ -185,11 +184,5 @@ func maskUserParts(text string) string {
 	if !strings.Contains(text, "@") { // far cheaper than the pattern
 		return text
 	}
-	return userPart().ReplaceAllStringFunc(text, func(match string) string {
-		scheme, user, _ := strings.Cut(match, "://")
-		if user == "" {
-			return match
-		}
-		return scheme + "://" + Mask + "@"
-	})
+	return userPart().ReplaceAllString(text, "://"+Mask+"@")
 }
