@@ -154,7 +154,8 @@ func TestACompletedWriteWithoutAHintSplitsNoPosition(t *testing.T) {
 	wantVerdict(t, o, "violation", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":5`)
 	wantVerdict(t, o, "consistent", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":6`)
 	wantVerdict(t, o, "consistent: not held to one state", first+`1 delete m - - -; 0 get m - null "commit_ts":5`)
-	wantVerdict(t, o, "consistent", first+`1 delete k - - -; 0 get k - null "commit_ts":5`) // it changed nothing
+	wantVerdict(t, o, "consistent", first+`1 delete k - - -; 0 get k - null "commit_ts":5; `+ // it changed nothing
+		`0 get m - 1 "commit_ts":5`)
 }
 
 func TestAWriteSplitsNoPositionOfAnotherShard(t *testing.T) {

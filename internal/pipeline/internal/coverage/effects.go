@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/bits-and-blooms/bitset"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/errs"
@@ -78,30 +80,26 @@ func (p pass) newEffects(s *spec.Subject) *effects {
 }
 
 // acknowledgedWrites returns the writes among the first count operations that have completed. They are divided by whether
-// a result or a hint among those operations could have shown their effect.
+// a result among those operations could have shown their effect.
 func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
-	isRead := make([]bool, count)
 	var a *accesses
-	// Hints test the writes themselves.
-	if len(p.CheckedOracles) == 0 && !e.OnDemand {
-		a = p.declaredAccesses(count)
-		for _, key := range a.byKey {
-			for _, x := range key.writers {
-				isRead[x] = isRead[x] || key.isRead
-			}
-		}
+	// A history of writes alone is a test of their hints. One with reads is meant to read what it has written.
+	if len(p.CheckedOracles) == 0 || slices.ContainsFunc(e.View.Positions(), e.isRead) {
+		a = p.findAccesses(count)
 	}
 	allAreRead := a == nil || len(a.scans.readers)+len(a.scans.writers) > 0
-	isUntested := map[string]bool{} // the keys on which the check has found that no hint could be wrong either
-	for _, part := range p.Verdict.Parts {
-		if part.Kind == spec.Vacuous && !part.Partly {
-			isUntested[part.Key] = true
+	var isRead bitset.BitSet
+	for i := 0; !allAreRead && i < len(a.byKey); i++ {
+		if key := a.byKey[i]; key.isRead {
+			for _, x := range slices.Concat(key.writers, key.readers) {
+				isRead.Set(uint(x))
+			}
 		}
 	}
 	for x := range int32(count) {
 		switch {
 		case e.View.Info[x] || e.isRead(x):
-		case (allAreRead || isRead[x]) && !isUntested[e.View.KeyName[e.View.Key[x]]]:
+		case allAreRead || isRead.Test(uint(x)):
 			read = append(read, x)
 		default:
 			unread = append(unread, x)
