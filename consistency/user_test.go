@@ -269,3 +269,25 @@ func (b *byContent) Number(s *[1]int) int32 {
 	return int32(len(b.states) - 1)
 }
 func (b *byContent) State(n int32) *[1]int { return b.states[n] }
+
+func TestCheckPassesNoHistoryThatCouldNotFail(t *testing.T) {
+	type op = history.Op[models.RegisterIn, history.Value]
+	refused, lost := put(0, 1, 0, 1), get(1, 0, 20, history.Never)
+	refused.Outcome, lost.Outcome = history.Fail, history.Info
+	swap := op{F: "cas", In: models.Cas(history.Int(0), history.Int(1)), Out: history.Bool(true), Invoke: 0, Return: 10}
+	for _, c := range []struct {
+		level, code string
+		want        spec.Kind
+		ops         []op
+	}{
+		{"linearizable", "nothing-changed", spec.Vacuous, []op{refused, get(1, 0, 2, 3)}},
+		{"max-staleness:5ns", "bound-without-reads", spec.Vacuous, []op{swap, lost}},
+		{"max-staleness:1s", "bound-too-long", spec.Consistent, []op{put(0, 1, 0, 1), get(1, 0, 2, 3)}},
+	} {
+		h := &history.Of[models.RegisterIn, history.Value]{Ops: c.ops}
+		v, err := consistency.Check(t.Context(), h, models.CasRegister(history.Int(0)), must(c.level), consistency.Options{})
+		if err != nil || v.Kind != c.want || len(v.Warnings()) != 1 || v.Warnings()[0].Code != c.code {
+			t.Errorf("%s: %+v, %v; want %v with %s", c.level, v, err, c.want, c.code)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Brief is Text in at most n characters. It drops empty fields, and keeps the element
@@ -30,7 +31,7 @@ func (op Op) Quoted() string {
 }
 
 // Duration writes nanoseconds with two or three digits: "78 us", "5.1 ms".
-func Duration(ns int64) string { return wording.Duration(ns) }
+func Duration(ns int64) string { return phrase.Duration(ns) }
 
 // ExactDuration is Duration with all its digits: "20.5 ms".
 func ExactDuration(d time.Duration) string { return wording.ExactDuration(d) }

@@ -3,7 +3,10 @@ package spec
 // This file stops a check whose budget runs out while it is calling a model, whose steps may be slow. The machine
 // panics with ErrInterrupted, and Interrupted recovers that panic.
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // ErrInterrupted is what an Interruptible machine panics with.
 var ErrInterrupted = errors.New("interrupted")
@@ -30,6 +33,20 @@ func Interrupted(f func()) (yes bool) {
 	}()
 	f()
 	return false
+}
+
+// Guarded runs f and returns a panic as an error.
+func Guarded(f func() error) (err error) {
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case error:
+			err = fmt.Errorf("panic: %w", r)
+		default:
+			err = fmt.Errorf("panic: %v", r)
+		}
+	}()
+	return f()
 }
 
 func (t *machine) allowInterrupts() {

@@ -139,7 +139,7 @@ func check(ctx context.Context, path string, o *Options, fill func(*Result) erro
 	}
 	o.SearchAsRequired()
 	if o.Definitions, err = o.Resolve(nil); err == nil {
-		err = errs.Guarded(func() error { return fill(r) })
+		err = spec.Guarded(func() error { return fill(r) })
 	}
 	if err = r.Definitions.Settle(err); err != nil {
 		return r, fail(r, err)

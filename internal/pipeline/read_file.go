@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/dryrun"
 	"pinyon/internal/pipeline/errs"
@@ -76,7 +77,7 @@ func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error)
 	}
 	var err error
 	if o.Definitions, err = o.Resolve(nil); err == nil {
-		err = errs.Guarded(run)
+		err = spec.Guarded(run)
 	}
 	if err != nil {
 		out.Err = errs.Classify(err)

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
-	"pinyon/internal/pipeline/errs"
 )
 
 // A reference is the sequential implementation that serves as a model.
@@ -74,7 +74,7 @@ type answer struct {
 
 // answers makes calls one at a time. It ends early at a call that panics or hangs.
 func (r *reference) answers(calls []*Op) (answers []answer) {
-	_ = errs.Guarded(func() error {
+	_ = spec.Guarded(func() error {
 		var state any
 		for _, op := range calls {
 			next, out, succeeds := r.apply(state, op)

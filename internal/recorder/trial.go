@@ -16,7 +16,6 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
 )
 
@@ -305,7 +304,7 @@ func (t *trial) wrongRefusal(ops round, h *history.Of[*Op, result]) (f *failure)
 	if t.tester.objectSpec.reference == nil || !t.tester.wantsLinearizable() {
 		return nil
 	}
-	_ = errs.Guarded(func() error { // the check reports a model that panics
+	_ = spec.Guarded(func() error { // the check reports a model that panics
 		var state any
 		for i := 0; i+1 == len(ops) || i < len(ops) && ops[i].retSeq < ops[i+1].callSeq; i++ {
 			switch next, _, succeeds := t.tester.objectSpec.reference.apply(state, ops[i].in); {

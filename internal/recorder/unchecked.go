@@ -17,8 +17,8 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
-	"pinyon/internal/pipeline/errs"
 )
 
 // minErrorScripts is the number of scripts in which a method must return an error before the errors, and not
@@ -152,7 +152,7 @@ func (t *trial) noteHiddenZero(ops round) {
 			break
 		}
 	}
-	_ = errs.Guarded(func() error { // the check reports a model that panics
+	_ = spec.Guarded(func() error { // the check reports a model that panics
 		for i, zero := range t.tester.objectSpec.returnsZero(calls) {
 			results := t.progress.results.of(ops[i].in.F)
 			if zero && ops[i].err != nil {

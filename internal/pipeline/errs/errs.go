@@ -80,17 +80,3 @@ func Located(path string, err error) error {
 	}
 	return fmt.Errorf("%s: %w", path, err)
 }
-
-// Guarded runs f and returns a panic as an error.
-func Guarded(f func() error) (err error) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case error:
-			err = fmt.Errorf("panic: %w", r)
-		default:
-			err = fmt.Errorf("panic: %v", r)
-		}
-	}()
-	return f()
-}

@@ -14,7 +14,6 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
 )
 
@@ -60,7 +59,7 @@ func (s *stream) prune(
 	p.dropped = make([]bool, p.view.N)
 	// The model may panic in a state that the check never reached. Then the remaining operations are kept, since
 	// discarding is only an optimization.
-	_ = errs.Guarded(func() error {
+	_ = spec.Guarded(func() error {
 		p.cutter = s.cutterOrKeepAll(ctx, c)
 		if p.cutter == nil {
 			return nil

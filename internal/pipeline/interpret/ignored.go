@@ -4,10 +4,10 @@ package interpret
 
 import (
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
 )
 
@@ -77,7 +77,7 @@ func (input *Input) IgnoredWrites(model models.Entry) (writes []IgnoredWrite) {
 // decodeAlone returns the View that the model makes of some calls, or nil if it cannot decode them. The View is of
 // parts, in which a call on several keys may have been divided.
 func (input *Input) decodeAlone(model models.Entry, calls *history.Raw) (v *history.View, parts *history.Raw) {
-	_ = errs.Guarded(func() (err error) {
+	_ = spec.Guarded(func() (err error) {
 		parts, err = model.Spread(calls, input.DecodingOptions())
 		if err != nil {
 			return err

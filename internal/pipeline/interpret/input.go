@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
@@ -53,7 +54,7 @@ func Load(ctx context.Context, path string, o *settings.Options) (*Input, error)
 	var input *Input
 	done := make(chan error, 1)
 	go func() {
-		done <- errs.Guarded(func() error {
+		done <- spec.Guarded(func() error {
 			h, imported, err := read.History(ctx, path, o)
 			if err != nil {
 				return errs.Unreadable(err)

@@ -42,14 +42,14 @@ import (
 // pinyon.VerifyFile.
 func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (verify.Result, *verify.File, error) {
 	v := verifier{proofPath: proofPath, options: o}
-	if err := errs.Guarded(func() error { return v.load(ctx, path) }); err != nil {
+	if err := spec.Guarded(func() error { return v.load(ctx, path) }); err != nil {
 		return failed(v.options.Definitions.Settle(err))
 	}
 	asRead := *v.proof // the verification changes v.proof
 	var result verify.Result
 	err := coroutine.ErrGoexit // unless the work returns, since the zero result would accept the proof
 	ranOut := runWithinBudget(ctx, &o, func(ctx context.Context) {
-		err = errs.Guarded(func() (err error) {
+		err = spec.Guarded(func() (err error) {
 			result, err = v.verify(ctx, path)
 			return err
 		})
@@ -478,7 +478,7 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	s.Machine = func(ctx context.Context, v *history.View, debug bool) spec.Machine {
 		m, err := over(plain(ctx, v, debug), v)
 		if err != nil {
-			// errs.Guarded, in Verify, returns this as an error.
+			// spec.Guarded, in Verify, returns this as an error.
 			panic(err)
 		}
 		return m

@@ -78,7 +78,7 @@ func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
 			return &spec.Verdict{Kind: spec.Unknown, Parts: []spec.Part{{Kind: spec.Unknown, Budget: budget.Time}}}, nil
 		}
 		other.Options = forChange(*a.Options, c, maxStates)
-		err := errs.Guarded(func() (err error) {
+		err := spec.Guarded(func() (err error) {
 			other, err = other.decideChanged(ctx, c)
 			return err
 		})

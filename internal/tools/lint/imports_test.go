@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/ondemand", "internal/remark", "internal/traits",
 		"oracles/rule"},
-	{"engine/budget", "engine/plan", "engine/verify", "internal/allowance", "internal/leveldef", "internal/witness"},
+	{"engine/budget", "engine/plan", "engine/verify", "internal/allowance", "internal/effects", "internal/leveldef", "internal/witness"},
 	{"engine", "internal/taxonomy"},
 	{"consistency/internal/levels", "consistency/internal/subset"},
 	{"consistency/internal/question"},
@@ -76,7 +76,7 @@ var restrictions = map[string][]string{
 
 // external says which directories may import each module from outside.
 var external = map[string][]string{
-	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef", "internal/pipeline/internal/coverage", "internal/witness"},
+	"github.com/bits-and-blooms/bitset": {"engine", "internal/effects", "internal/leveldef", "internal/pipeline/internal/coverage", "internal/witness"},
 	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
 	"github.com/itchyny/gojq":           {"harness/httpadapter"},
 	"github.com/spf13/cobra":            {"cmd"},

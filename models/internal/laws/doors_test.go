@@ -126,8 +126,8 @@ func (x *trial) agree(h *simulated.History, level string) {
 	for door, v := range got {
 		want := want
 		if door == "consistency.Check" && want.Kind == pinyon.Vacuous {
-			// It checks all that was asked, but does not measure whether the history was a good test.
-			o := pinyon.Options{Level: level, Allow: []string{"nothing-changed,bound-too-long,bound-without-reads"}}
+			// It takes a history that is shorter than its bound.
+			o := pinyon.Options{Level: level, Allow: []string{"bound-too-long"}}
 			if want, err = checkText(h.String(), o); err != nil {
 				x.fail(h, "level %q: %v", level, err)
 			}

@@ -272,7 +272,7 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 		}
 		return call + " was applied twice"
 	case repair.Late:
-		return fmt.Sprintf("%s took effect more than %s after its call", call, wording.Duration(d.e.View.PendingExpires))
+		return fmt.Sprintf("%s took effect more than %s after its call", call, phrase.Duration(d.e.View.PendingExpires))
 	case repair.Stale:
 		if d.Keys != nil { // c.Depth counts only the writes that the part happens to have
 			return fmt.Sprintf("%s was stale, and answered from the state before %s", call, d.cite(c.Ignored[0]))

@@ -237,7 +237,7 @@ func (k *keyStory) sayLate(s *story.Story, citing *diagnosis, late *keyed.Latene
 	v := k.e.View
 	s.Name = taxonomy.StaleRead
 	if lag := v.Invoke[k.culprit] - v.Return[late.Missed]; !v.Untimed && k.e.Completed(late.Missed) && lag > 0 {
-		s.Detail = "about " + wording.Duration(lag) + " behind"
+		s.Detail = "about " + phrase.Duration(lag) + " behind"
 		if node := v.NodeName[v.Node[k.culprit]]; node != "" {
 			s.Detail = wording.Clip(node, wording.MaxQuoted) + " was " + s.Detail
 		}

@@ -40,7 +40,7 @@ func SayMove(calls []Call, active []Fault, v *history.View, about *history.About
 			}
 			when := "after"
 			if gap := op.Invoke - v.Invoke[earlier]; op.IsTimed && gap > 0 {
-				when = wording.Duration(gap) + " after"
+				when = phrase.Duration(gap) + " after"
 			}
 			labels := phrase.ClipApart([]string{op.Node, from}, wording.MaxQuoted, wording.Clip, "...")
 			return fmt.Sprintf("A client had just moved: it sent %s to %s, %s a call to %s.",

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/scope"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Call says when and where an operation ran.
@@ -71,7 +71,7 @@ func sayHit(calls []Call, op Call, hit []Fault) string {
 		if len(hit) > 1 {
 			which = "those faults"
 		}
-		gap := wording.Duration(calls[i].Invoke - healed)
+		gap := phrase.Duration(calls[i].Invoke - healed)
 		text += fmt.Sprintf(" But %s was called %s after %s had healed.", calls[i].Name, gap, which)
 	}
 	return text

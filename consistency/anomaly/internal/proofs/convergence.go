@@ -109,7 +109,7 @@ func sayHolder(s *story.Story, v *converge.Violation, h converge.Holder) string 
 	}
 	place := story.Places([]story.Op{story.Describe(e.Subject, since), story.Describe(e.Subject, read)})[0]
 	if span := e.View.Return[read] - e.View.Return[since]; !e.View.Untimed && span > 0 {
-		return fmt.Sprintf("%s %s, unchanged for %s (since %s).", who, holds, wording.Duration(span), place)
+		return fmt.Sprintf("%s %s, unchanged for %s (since %s).", who, holds, phrase.Duration(span), place)
 	}
 	return fmt.Sprintf("%s %s, unchanged since %s.", who, holds, place)
 }

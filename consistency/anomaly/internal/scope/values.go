@@ -7,6 +7,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // HasValues reports whether Input and Output are available. They are not in a history of Go types.
@@ -104,7 +105,7 @@ func (sc *Scope) Client(x int32) string {
 // "" if the recorded times do not show one.
 func (sc *Scope) Gap(a, b int32) string {
 	if v := sc.View; !v.Untimed && !v.Info[a] && v.Invoke[b] > v.Return[a] {
-		return wording.Duration(v.Invoke[b]-v.Return[a]) + " "
+		return phrase.Duration(v.Invoke[b]-v.Return[a]) + " "
 	}
 	return ""
 }

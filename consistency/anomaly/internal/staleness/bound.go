@@ -28,6 +28,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -43,8 +44,8 @@ func BoundOf(e *cores.Explorer, read int32) *history.Lag {
 // setLag records in s that the culprit had this lag, which exceeds bound, and puts both into the title. A bound in
 // time counts from the return of boundWrite. A bound in versions is used up when boundWrite returns.
 func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wording.LagUnit) {
-	late := wording.Duration(int64(lag.Time))
-	if late == wording.Duration(int64(bound.Time)) { // rounding would hide the difference
+	late := phrase.Duration(int64(lag.Time))
+	if late == phrase.Duration(int64(bound.Time)) { // rounding would hide the difference
 		late = wording.ExactDuration(lag.Time)
 	}
 	s.Stale = &story.Stale{Versions: int(lag.Versions), Late: int64(lag.Time)}
@@ -336,10 +337,10 @@ func tellMissed(e *cores.Explorer, x int32, source, missed []int32, lag history.
 	}
 	// off is the part of the recorded gap that the lag does not count, because of clock error.
 	off := e.View.Invoke[x] - e.View.Return[missed[0]] - int64(lag.Time)
-	visible := wording.Duration(int64(lag.Time)) != wording.Duration(int64(lag.Time)+off) // in the rounded figures
+	visible := phrase.Duration(int64(lag.Time)) != phrase.Duration(int64(lag.Time)+off) // in the rounded figures
 	if lag.Time > 0 && off > 0 && visible && e.View.Clock().MaxSkew() > 0 {
-		s.Conclusion += " The lag counts as " + wording.Duration(int64(lag.Time)) + ", since the clocks may be off by " +
-			wording.Duration(off) + "."
+		s.Conclusion += " The lag counts as " + phrase.Duration(int64(lag.Time)) + ", since the clocks may be off by " +
+			phrase.Duration(off) + "."
 	}
 	return s
 }

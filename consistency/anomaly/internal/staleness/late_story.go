@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -84,8 +85,8 @@ func (l *lateRead) tell() *story.Story {
 	} else {
 		s.Conclusion += " The lag is an estimate, from one order that explains all results."
 	}
-	lagOfTitle := wording.Duration(int64(l.lag.Time))
-	if lagOfTitle != wording.Duration(int64(lagInOrder.Time)) {
+	lagOfTitle := phrase.Duration(int64(l.lag.Time))
+	if lagOfTitle != phrase.Duration(int64(lagInOrder.Time)) {
 		s.Conclusion += " The drawing follows one order of the writes. In any order, the lag is at least " +
 			lagOfTitle + "."
 	}
@@ -134,7 +135,7 @@ func (l *lateRead) setTitle(s *story.Story) {
 	e := l.e
 	shown := l.lag
 	shown.Time = cmp.Or(shown.Time, -1)
-	lagText := wording.LagText(shown, wording.Duration(int64(l.lag.Time)), wording.InVersions)
+	lagText := wording.LagText(shown, phrase.Duration(int64(l.lag.Time)), wording.InVersions)
 	s.Stale = &story.Stale{Versions: int(l.lag.Versions), Late: int64(l.lag.Time)}
 	s.Detail = nodeWas(s) + lagText + " behind"
 	if bound := BoundOf(e, l.read); bound != nil && l.lag.Exceeds(*bound) {

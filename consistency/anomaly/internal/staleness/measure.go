@@ -46,7 +46,7 @@ func Measure(s *story.Story, u int32, newer []int32) {
 	s.Detail = phrase.Count(s.Stale.Versions, "version") + " behind"
 	shownGap := e.Gap(u, x)
 	isLonger := shownGap == "" || s.Stale.Late > e.View.Invoke[x]-e.View.Return[u]
-	if late := wording.Duration(s.Stale.Late); s.Stale.Late > 0 && isLonger && late+" " != shownGap {
+	if late := phrase.Duration(s.Stale.Late); s.Stale.Late > 0 && isLonger && late+" " != shownGap {
 		format := "The value had been out of date for %s."
 		// Absence is as old as the first write, even if a store has lost sight of the key only for a moment.
 		if e.Seen(x) == history.Null {

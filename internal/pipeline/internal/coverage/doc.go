@@ -1,10 +1,10 @@
 // Package coverage says how much a pass has tested. A history passes at any level if every write was refused, if every
 // read timed out, or if its times are in the wrong unit, and such a pass says little about the store.
 //
-// Package pipeline calls [Assess] at the end of every check. All remarks of this kind come from remarks.go. They rest
-// on a table of the calls by operation (table.go), on the keys that each call touched (accesses.go), and on two probes
-// of the model: whether any call changes the initial state (effects.go), and whether it accepts a wrong result
-// (report.Input.DoubtModel).
+// Package pipeline calls [Assess] at the end of every check. The remarks rest on a table of the calls by operation
+// (table.go), on the keys that each call touched (package effects), and on a probe of whether the model accepts a wrong
+// result (report.Input.DoubtModel). Those that need neither the failed calls nor an explanation come from
+// consistency.Pass, so that consistency.Check has them too.
 //
 // A model's steps may be slow, so all of this stops between them if time runs out or the user interrupts. A probe that
 // was stopped leaves the warning model-not-probed in place of what it might have found. Otherwise a small budget could

@@ -8,8 +8,9 @@ import (
 	"github.com/bits-and-blooms/bitset"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
-	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/effects"
 )
 
 // overlappingCalls returns those calls, as indexes into p.calls. It looks at no more than the first limit operations.
@@ -19,21 +20,21 @@ func (p pass) overlappingCalls(limit int) (calls *bitset.BitSet, isKnown bool) {
 	if v.NoRealTime() {
 		return nil, false
 	}
-	var a *accesses
+	var a *effects.Accesses
 	// A model program may fail in a step, or may have been closed since the check, or p.ctx may end. a then stays nil.
-	_ = errs.Guarded(func() error {
-		a = p.findAccesses(min(limit, v.N))
+	_ = spec.Guarded(func() error {
+		a = effects.New(p.ctx, p.Subject, p.Raw).Accesses(p.Verdict, min(limit, v.N))
 		return nil
 	})
 	if a == nil {
 		return nil, false
 	}
 	f := overlapFinder{pass: p, clock: v.Clock(), found: bitset.New(0)}
-	for _, key := range append(a.byKey, a.scans) {
-		f.markAmong(key.readers, key.writers)
-		f.mark(key.writers, key.writers, 1) // each writer also overlaps itself
+	for _, key := range append(a.ByKey, a.Scans) {
+		f.markAmong(key.Readers, key.Writers)
+		f.mark(key.Writers, key.Writers, 1) // each writer also overlaps itself
 	}
-	f.markAmong(slices.Concat(a.scans.readers, a.scans.writers), a.plainWriters)
+	f.markAmong(slices.Concat(a.Scans.Readers, a.Scans.Writers), a.PlainWriters)
 	return f.found, true
 }
 

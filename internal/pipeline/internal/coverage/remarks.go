@@ -3,19 +3,17 @@ package coverage
 // This file derives the warnings and notices about a pass that has tested little.
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"pinyon/consistency"
-	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
-	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
+	"pinyon/internal/effects"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/require"
 	"pinyon/internal/pipeline/settings"
@@ -42,8 +40,6 @@ const (
 	// author can see what the notices would say.
 	fewErrors = 5
 	fewCalls  = 20
-	// firstCalls is how many calls are searched for an overlap at first.
-	firstCalls = 256
 )
 
 // Assess sets in.Tested for a pass or a vacuous verdict, and adds the remarks about what the check could not test. It
@@ -65,8 +61,15 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 	}
 	remark.MostlyErrors.Note(v, p.noteErrors()...)
 	if v.Kind == spec.Consistent {
-		v.AddRemarks(slices.Concat(p.warnOfBounds(), p.warnOfClockError())...)
-		isCut = p.remarkOnChanges() || isCut
+		changes := consistency.Pass{
+			Verdict: v, Subject: p.Subject, Unhinted: p.UnhintedSubject, Raw: p.Raw, Level: p.CheckedLevel,
+			Oracles: p.CheckedOracles, Duration: p.duration(), IsWindow: o.FirstCall != nil,
+			HasKnownUnit: p.Raw != nil && settings.IsOfRun(&p.Raw.Header),
+		}.WarnIfUntested(ctx)
+		if changes.MayShow { // no exit status depends on this notice, so it is simply left out if ctx ends
+			remark.NoOverlap.Note(v, p.noteNoOverlap())
+		}
+		isCut = isCut || changes.IsCut
 	}
 	if isCut && !slices.ContainsFunc(v.Warnings(), remark.ModelNotProbed.Is) {
 		v.AddRemarks(remark.WarningOfCutProbe(ctx))
@@ -77,35 +80,43 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 	in.Tested = func() []report.OperationCounts { return table(context.Background()) }
 }
 
-// remarkOnChanges warns if no call changed anything, and otherwise notes if no calls overlapped. isCut says that p.ctx
-// ended before it was known whether a call changed anything. If it ends later, the notice is simply left out, since no
-// exit status depends on it.
-func (p pass) remarkOnChanges() (isCut bool) {
-	v := p.Verdict
-	if remark.NoWrites.In(v.Remarks) {
+// noteNoWrites warns if the history passed, writes were tried, and
+// none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen. isCut says that
+// p.ctx has left the question open.
+func (p pass) noteNoWrites() (isCut bool) {
+	// Without a failed or pending (Unanswered) operation, every write was acknowledged.
+	if s := p.Subject; p.Verdict.Kind != spec.Consistent || s.Failed+s.Unanswered == 0 {
 		return false
 	}
-	c := p.findChanges()
-	if c.mayShow {
-		remark.NoOverlap.Note(v, p.noteNoOverlap())
-		return c.isCut
-	}
-	brief := "no call changed anything"
-	if len(c.unread) > 0 {
-		brief = "no call changed a key that was read"
-	}
-	// A write may rightly change nothing, as a delete of an absent key does.
-	kind := remark.NothingChanged.ExcusedIf(p.Subject.View.Read != nil && len(c.read) > 0)
-	v.AddRemarks(warningOfNoChange(kind, brief))
-	return false
+	// A model may panic on an operation or in a state that the check never tried. Guarded recovers, and nothing is
+	// noted.
+	err := spec.Guarded(func() error {
+		if effects.New(p.ctx, p.Subject, p.Raw).AnyWriteShown() {
+			return nil
+		}
+		// Failed writes are not in the Subject. Revive returns one in which they are pending, so that they are
+		// counted.
+		all := p.Subject
+		if all.Failed > 0 {
+			var err error
+			if all, err = p.Recording.Revive(); err != nil {
+				return err
+			}
+		}
+		switch n := effects.New(p.ctx, all, p.Raw).CountPendingWrites(); {
+		case n == 1:
+			p.Verdict.AddRemarks(WarningOfNoWrites("the only write was neither acknowledged nor seen"))
+		case n > 1:
+			p.Verdict.AddRemarks(WarningOfNoWrites(fmt.Sprintf("none of the %d writes was acknowledged or seen", n)))
+		}
+		return nil
+	})
+	return errors.Is(err, spec.ErrInterrupted)
 }
 
 // WarningOfNoWrites returns the warning that writes were tried in vain. brief says so.
-func WarningOfNoWrites(brief string) spec.Remark { return warningOfNoChange(remark.NoWrites, brief) }
-
-func warningOfNoChange(kind remark.Kind, brief string) spec.Remark {
-	return kind.Warning(brief, brief+", so the results were only compared with the initial state. "+
-		"Check that the history has the writes, and that the store accepts them")
+func WarningOfNoWrites(brief string) spec.Remark {
+	return remark.WarningOfNoChange(remark.NoWrites, brief)
 }
 
 // noteErrors returns a notice for each operation of which most calls ended in an error.
@@ -141,7 +152,7 @@ func (p pass) noteNoOverlap() string {
 	if p.Subject.OK < fewCalls {
 		return ""
 	}
-	for limit := firstCalls; ; limit *= 8 {
+	for limit := effects.FirstCalls; ; limit *= 8 {
 		if overlapping, isKnown := p.overlappingCalls(limit); !isKnown || overlapping.Any() {
 			return ""
 		}
@@ -157,96 +168,6 @@ func (p pass) noteNoOverlap() string {
 	return notice
 }
 
-// warnOfBounds warns of a bound on staleness that no read could have exceeded.
-func (p pass) warnOfBounds() []spec.Remark {
-	v := p.Subject.View
-	isWrite := func(x int32) bool { return !v.Read[x] && !v.Idle[x] }
-	longest, isBounded, hasRead := p.longestBound()
-	switch {
-	case !isBounded:
-		return nil
-	case !hasRead:
-		const brief = "no read completed under the bound on staleness"
-		return []spec.Remark{remark.BoundWithoutReads.Warning(brief, brief+", so the bound was not tested. "+
-			"Check that the reads succeed, and that the model knows them as reads")}
-	case longest.Time > 0 && !v.Untimed && longest.Time >= p.duration():
-		return p.warnOfLongBound(anomaly.Duration(int64(longest.Time)), p.adviceOnShortHistory())
-	case longest.Versions > 0 && p.options.FirstCall == nil && longest.Versions >= int64(algo.Count(v.Positions(), isWrite)):
-		return p.warnOfLongBound(phrase.Count(int(longest.Versions), "write"), "Record a longer history")
-	}
-	return nil
-}
-
-func (p pass) warnOfLongBound(bound, advice string) []spec.Remark {
-	kind := remark.BoundTooLong
-	if p.hasNoStaleRead() { // then any bound holds, in any unit
-		kind = kind.Excused()
-	}
-	const brief = "the whole history fits within the bound"
-	return []spec.Remark{kind.Warning(brief,
-		fmt.Sprintf("%s of %s, so no read could have exceeded it. %s", brief, bound, advice))}
-}
-
-// hasNoStaleRead reports whether a brief check shows that no read has missed an acknowledged write.
-func (p pass) hasNoStaleRead() bool {
-	level, _ := consistency.LookupLevel("max-staleness:0")
-	const statesPerOperation = 1000
-	v, err := consistency.CheckSubject(p.ctx, cmp.Or(p.UnhintedSubject, p.Subject), level, consistency.Options{
-		Oracles: p.CheckedOracles, MaxStates: statesPerOperation * int64(p.Subject.View.N), Mute: true, FailFast: true,
-	})
-	return err == nil && v.Kind == spec.Consistent
-}
-
-// longestBound returns the greatest bounds that the level sets, in time and in versions. A field is not positive if there
-// is no such bound. hasRead says that a read has completed under some bound.
-func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
-	v := p.Subject.View
-	if v.Read == nil {
-		return longest, false, false
-	}
-	// A refused write is a read too, but does not make up for reads that have all timed out.
-	hasPendingRead := slices.Contains(v.Idle, true)
-	isRead := func(x int32) bool { return v.Read[x] && (!hasPendingRead || p.Subject.Asks(x)) }
-	if bound, _ := p.CheckedLevel.StalenessBound(); bound != nil {
-		return *bound, true, slices.ContainsFunc(v.Positions(), isRead)
-	}
-	if limit := p.CheckedLevel.TimeLimit(); limit > 0 {
-		return history.Lag{Time: limit}, true, slices.ContainsFunc(v.Positions(), isRead)
-	}
-	entitled := p.CheckedLevel.Entitled() // of a level file, whose classes of reads may have different bounds
-	for x := int32(0); entitled != nil && int(x) < v.N; x++ {
-		if !v.Read[x] && !v.Idle[x] {
-			continue
-		}
-		e := entitled(v, x)
-		if promise, hasPromise := e.Promised(); hasPromise || e.Early > 0 {
-			longest.Time = max(longest.Time, promise.Bound.Time, e.Early)
-			longest.Versions = max(longest.Versions, promise.Bound.Versions)
-			isBounded = true
-			hasRead = hasRead || isRead(x)
-		}
-	}
-	return longest, isBounded, hasRead
-}
-
-// warnOfClockError warns if the level needs real time, and the clock error leaves none.
-func (p pass) warnOfClockError() []spec.Remark {
-	v := p.Subject.View
-	skew := time.Duration(v.Clock().MaxSkew())
-	if skew == 0 || skew < p.duration() || p.CheckedLevel.Order == nil {
-		return nil
-	}
-	rules := order.NewRules(v)
-	_ = p.CheckedLevel.Order(v, rules) // the check would have ended in any error
-	if algo.All(rules.Hard, func(s order.Source) bool { return s.Name != order.RealTimeName }) {
-		return nil
-	}
-	return []spec.Remark{remark.ClockErrorTooLong.Warning(
-		"the whole history is shorter than the clock error",
-		fmt.Sprintf("the whole history is shorter than the clock error of %s, so calls that different clocks have timed "+
-			"were allowed in any order. %s", anomaly.Duration(int64(skew)), p.adviceOnShortHistory()))}
-}
-
 // duration returns the time from the first call to the last event.
 func (p pass) duration() time.Duration {
 	clock := p.Clock()
@@ -254,12 +175,4 @@ func (p pass) duration() time.Duration {
 		clock.First = min(clock.First, *first-p.Subject.View.TimeOrigin)
 	}
 	return time.Duration(clock.Last - clock.First)
-}
-
-func (p pass) adviceOnShortHistory() string {
-	if p.Raw != nil && settings.IsOfRun(&p.Raw.Header) {
-		return "Record a longer history"
-	}
-	return "Check the unit of the times, which is nanoseconds unless the log's format or mapping names another, " +
-		"or else record a longer history"
 }

@@ -173,3 +173,24 @@ func TestAModelThatBelievesEachRefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeyOnDemandMustBeReadToo(t *testing.T) {
+	model := pinyon.StepOnDemand(func(keys pinyon.Keys[int], key string, out *int) bool {
+		if key == "set lamp" {
+			keys.Set("lamp", 1)
+			return true
+		}
+		return out == nil || *out == keys.Get(key)
+	})
+	model.ReadOnly = func(key string, _ *int) bool { return key != "set lamp" }
+	for read, want := range map[string]string{"lamp": "", "Lamp": "nothing-changed"} {
+		h := &history.Of[string, int]{Ops: []history.Op[string, int]{
+			{F: "set", In: "set lamp", Invoke: 0, Return: 5},
+			{F: "get", In: read, Out: map[string]int{"lamp": 1}[read], Invoke: 10, Return: 15},
+		}}
+		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
+		if err != nil || (r.Kind == pinyon.Consistent) != (want == "") || codesOf(r) != want {
+			t.Errorf("a read of %s: %v, %v", read, r, err)
+		}
+	}
+}

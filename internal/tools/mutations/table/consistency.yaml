@@ -11,3 +11,17 @@
   new: 'l.builtIn.Bound, l.internal().IsMaxStaleness'
   test: TestCopyOfABoundInfersAnOracle
   package: internal/pipeline/positions
+
+- rule: A pass under a bound or a clock error that tests nothing is incomplete.
+  file: untested.go
+  old: 'slices.Concat(p.warnOfBounds(ctx), p.warnOfClockError())...'
+  new: ''
+  test: TestRemarksOnAPassThatTestedLittle
+  package: internal/pipeline/internal/coverage
+
+- rule: A pass in which no call changed anything is incomplete.
+  file: untested.go
+  old: 'if c.MayShow {'
+  new: 'if c.MayShow || !remark.NoWrites.In(v.Remarks) {'
+  test: TestRemarksOnAPassThatTestedLittle
+  package: internal/pipeline/internal/coverage

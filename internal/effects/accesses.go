@@ -1,4 +1,4 @@
-package coverage
+package effects
 
 // This file finds the keys that each call read and changed.
 
@@ -10,35 +10,35 @@ import (
 	"pinyon/internal/ondemand"
 )
 
-// accesses lists the operations on each key, as positions in the View.
-type accesses struct {
-	byKey []keyAccesses
+// Accesses lists the operations on each key, as positions in the View.
+type Accesses struct {
+	ByKey []KeyAccesses
 	// The operations that read keys without naming them, as a listing does, by whether they also changed one.
-	scans keyAccesses
-	// plainWriters are the other operations that changed some key.
-	plainWriters []int32
+	Scans KeyAccesses
+	// PlainWriters are the other operations that changed some key.
+	PlainWriters []int32
 }
 
-// keyAccesses has the operations that changed a key, and those that only read it.
-type keyAccesses struct {
-	writers, readers []int32
+// KeyAccesses has the operations that changed a key, and those that only read it.
+type KeyAccesses struct {
+	Writers, Readers []int32
 	isRead           bool // some result depends on the key, perhaps that of a writer
 }
 
 // add lists operation x, unless it is the last one that was listed.
-func (k *keyAccesses) add(x int32, isWriter bool) {
+func (k *KeyAccesses) add(x int32, isWriter bool) {
 	endsWithX := func(ops []int32) bool { return len(ops) > 0 && ops[len(ops)-1] == x }
 	switch {
-	case endsWithX(k.writers) || endsWithX(k.readers):
+	case endsWithX(k.Writers) || endsWithX(k.Readers):
 	case isWriter:
-		k.writers = append(k.writers, x)
+		k.Writers = append(k.Writers, x)
 	default:
-		k.readers = append(k.readers, x)
+		k.Readers = append(k.Readers, x)
 	}
 }
 
 // add notes the keys of operation x.
-func (a *accesses) add(x int32, changed, read []int32, isScan bool) {
+func (a *Accesses) add(x int32, changed, read []int32, isScan bool) {
 	for _, key := range changed {
 		a.of(key).add(x, true)
 	}
@@ -47,40 +47,39 @@ func (a *accesses) add(x int32, changed, read []int32, isScan bool) {
 		a.of(key).isRead = true
 	}
 	if isScan {
-		a.scans.add(x, len(changed) > 0)
+		a.Scans.add(x, len(changed) > 0)
 	} else if len(changed) > 0 {
-		a.plainWriters = append(a.plainWriters, x)
+		a.PlainWriters = append(a.PlainWriters, x)
 	}
 }
 
-func (a *accesses) of(key int32) *keyAccesses {
-	for int(key) >= len(a.byKey) {
-		a.byKey = append(a.byKey, keyAccesses{})
+func (a *Accesses) of(key int32) *KeyAccesses {
+	for int(key) >= len(a.ByKey) {
+		a.ByKey = append(a.ByKey, KeyAccesses{})
 	}
-	return &a.byKey[key]
+	return &a.ByKey[key]
 }
 
-// findAccesses returns the accesses of the first count operations, or nil if they are not known.
-func (p pass) findAccesses(count int) *accesses {
-	switch parts := p.Verdict.Parts; {
+// Accesses returns those of the first count operations of the history that has passed with v, or nil if they are not known.
+func (e *Of) Accesses(v *spec.Verdict, count int) *Accesses {
+	switch parts := v.Parts; {
 	case count == 0:
-		return &accesses{}
-	case !p.Subject.OnDemand:
-		return p.declaredAccesses(count)
+		return &Accesses{}
+	case !e.OnDemand:
+		return e.declaredAccesses(count)
 	case len(parts) == 1 && parts[0].Witness != nil:
-		return p.replayedAccesses(parts[0].Witness[:min(count, len(parts[0].Witness))])
+		return e.replayedAccesses(parts[0].Witness[:min(count, len(parts[0].Witness))])
 	}
 	return nil
 }
 
 // declaredAccesses takes the keys from the history, or from the model if that divides an object into cells or keys. Any
 // call counts as a change unless it is known to be a read.
-func (p pass) declaredAccesses(count int) *accesses {
-	e := p.newEffects(p.Subject)
+func (e *Of) declaredAccesses(count int) *Accesses {
 	if uses := e.transactions(); uses != nil {
 		return accessesOfTransactions(uses.Steps[:count])
 	}
-	v := p.Subject.View
+	v := e.View
 	type cell struct {
 		object int32
 		name   history.Value
@@ -97,8 +96,8 @@ func (p pass) declaredAccesses(count int) *accesses {
 		return keys
 	}
 	// Effect decodes an operation again, which most models can be spared.
-	isDivided := p.Subject.Transactional || v.Effect(0).OnKey != nil
-	a := &accesses{}
+	isDivided := e.Transactional || v.Effect(0).OnKey != nil
+	a := &Accesses{}
 	for x := range int32(count) {
 		var effect history.Effect
 		if isDivided {
@@ -115,7 +114,7 @@ func (p pass) declaredAccesses(count int) *accesses {
 		isScan := effect.OnKey != nil && effect.OnKey.SpansKeys
 		if e.isRead(x) {
 			a.add(x, nil, key, isScan)
-		} else if p.Subject.Tests(x) {
+		} else if e.Tests(x) {
 			a.add(x, key, key, isScan)
 		} else {
 			a.add(x, key, nil, isScan)
@@ -125,8 +124,8 @@ func (p pass) declaredAccesses(count int) *accesses {
 }
 
 // accessesOfTransactions takes the cells of the steps of each transaction as its keys.
-func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
-	a := &accesses{}
+func accessesOfTransactions(transactions [][]spec.CellUse) *Accesses {
+	a := &Accesses{}
 	var changed, read []int32
 	for x, steps := range transactions {
 		changed = changed[:0]
@@ -140,7 +139,7 @@ func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
 				isScan = true
 			default:
 				// A count of rows shows the effect of an earlier write.
-				if step.HasCount && (len(a.of(step.Cell).writers) > 0 || slices.Contains(changed, step.Cell)) {
+				if step.HasCount && (len(a.of(step.Cell).Writers) > 0 || slices.Contains(changed, step.Cell)) {
 					read = append(read, step.Cell)
 				}
 				changed = append(changed, step.Cell)
@@ -152,9 +151,9 @@ func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
 }
 
 // replayedAccesses takes the steps of a model with keys on demand, in the order of the pass.
-func (p pass) replayedAccesses(order []int32) *accesses {
-	v := p.Subject.View
-	machine := p.newEffects(p.Subject).machine()
+func (e *Of) replayedAccesses(order []int32) *Accesses {
+	v := e.View
+	machine := e.machine()
 	service := spec.ServiceOf(machine)
 	var outcomes map[int]int
 	if spec.CapabilitiesOf(machine).Nondeterministic != nil {
@@ -167,7 +166,7 @@ func (p pass) replayedAccesses(order []int32) *accesses {
 		}
 		return service.Initial(key)
 	}
-	a := &accesses{}
+	a := &Accesses{}
 	for i, x := range order {
 		step := service.Step(values, x)
 		var changes []ondemand.Change

@@ -1,13 +1,9 @@
-package coverage
-
-// This file decides whether a history that passed shows any effect of a write, and if not, counts the writes that
-// were tried. It tells writes from reads by the best means at hand: the model's own word, else a step from the
-// initial state, or, for an analysis, the name of the operation.
+package effects
 
 import (
 	"cmp"
+	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -16,59 +12,28 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/traits"
 )
 
-// noteNoWrites warns if the history passed, writes were tried, and
-// none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen. isCut says that
-// p.ctx has left the question open.
-func (p pass) noteNoWrites() (isCut bool) {
-	// Without a failed or pending (Unanswered) operation, every write was acknowledged.
-	if s := p.Subject; p.Verdict.Kind != spec.Consistent || s.Failed+s.Unanswered == 0 {
-		return false
-	}
-	// A model may panic on an operation or in a state that the check never tried. Guarded recovers, and nothing is
-	// noted.
-	err := errs.Guarded(func() error {
-		if p.newEffects(p.Subject).anyWriteShown() {
-			return nil
-		}
-		// Failed writes are not in the Subject. Revive returns one in which they are pending, so that they are
-		// counted.
-		all := p.Subject
-		if all.Failed > 0 {
-			var err error
-			if all, err = p.Recording.Revive(); err != nil {
-				return err
-			}
-		}
-		switch n := p.newEffects(all).countPendingWrites(); {
-		case n == 1:
-			p.Verdict.AddRemarks(WarningOfNoWrites("the only write was neither acknowledged nor seen"))
-		case n > 1:
-			p.Verdict.AddRemarks(WarningOfNoWrites(fmt.Sprintf("none of the %d writes was acknowledged or seen", n)))
-		}
-		return nil
-	})
-	return errors.Is(err, spec.ErrInterrupted)
-}
+// FirstCalls is how many calls to look at first, since they usually settle the question.
+const FirstCalls = 256
 
-// effects tells what the operations of a history do to its initial state. The model
-// says so, except for the keys of an analysis, which has no states.
-type effects struct {
+// Of tells what the operations of a history do to its initial state. The model says so, except for the keys of an
+// analysis, which has no states. Its methods may panic as the model does, so call them inside spec.Guarded.
+type Of struct {
 	*spec.Subject
 	raw     *history.Raw        // nil for a history of Go values
-	machine func() spec.Machine // built when first needed; it panics with spec.ErrInterrupted once pass.ctx has ended
+	machine func() spec.Machine // built when first needed; it panics with spec.ErrInterrupted once the context has ended
 	traits  map[int32]traits.Of // a cache of the traits of each key's model
 	// transactions returns the steps of each transaction, which the check has usually listed already, or else nil.
 	// View.Effect tells as much, but first indexes all writes of the history, which takes as long as some checks.
 	transactions func() *spec.CellUses
 }
 
-func (p pass) newEffects(s *spec.Subject) *effects {
-	ctx := traits.WithOptionalSteps(p.ctx) // a model program that fails must not cost the verdict
-	e := &effects{Subject: s, raw: p.Raw, traits: map[int32]traits.Of{}}
+// New returns the effects of s. raw is the history that s was decoded from, if any.
+func New(ctx context.Context, s *spec.Subject, raw *history.Raw) *Of {
+	ctx = traits.WithOptionalSteps(ctx) // a model program that fails must not cost the verdict
+	e := &Of{Subject: s, raw: raw, traits: map[int32]traits.Of{}}
 	e.machine = sync.OnceValue(func() spec.Machine { return spec.Interruptible(s.Machine(ctx, s.View, false)) })
 	e.transactions = sync.OnceValue(func() *spec.CellUses {
 		if !s.Transactional {
@@ -81,17 +46,17 @@ func (p pass) newEffects(s *spec.Subject) *effects {
 
 // acknowledgedWrites returns the writes among the first count operations that have completed. They are divided by whether
 // a result among those operations could have shown their effect.
-func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
-	var a *accesses
+func (e *Of) acknowledgedWrites(v *spec.Verdict, hasOracle bool, count int) (read, unread []int32) {
+	var a *Accesses
 	// A history of writes alone is a test of their hints. One with reads is meant to read what it has written.
-	if len(p.CheckedOracles) == 0 || slices.ContainsFunc(e.View.Positions(), e.isRead) {
-		a = p.findAccesses(count)
+	if !hasOracle || slices.ContainsFunc(e.View.Positions(), e.isRead) {
+		a = e.Accesses(v, count)
 	}
-	allAreRead := a == nil || len(a.scans.readers)+len(a.scans.writers) > 0
+	allAreRead := a == nil || len(a.Scans.Readers)+len(a.Scans.Writers) > 0
 	var isRead bitset.BitSet
-	for i := 0; !allAreRead && i < len(a.byKey); i++ {
-		if key := a.byKey[i]; key.isRead {
-			for _, x := range slices.Concat(key.writers, key.readers) {
+	for i := 0; !allAreRead && i < len(a.ByKey); i++ {
+		if key := a.ByKey[i]; key.isRead {
+			for _, x := range slices.Concat(key.Writers, key.Readers) {
 				isRead.Set(uint(x))
 			}
 		}
@@ -108,16 +73,15 @@ func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
 	return read, unread
 }
 
-// changes is what the writes of a history have done.
-type changes struct {
-	mayShow      bool    // the results do not all fit an object that has never left its initial state
-	read, unread []int32 // see acknowledgedWrites; they may be incomplete if mayShow is set
-	isCut        bool    // pass.ctx has left the question open
+// Changes is what the writes of a history have done.
+type Changes struct {
+	MayShow      bool    // the results do not all fit an object that has never left its initial state
+	Read, Unread []int32 // the completed writes, by whether a result could show them; they may be incomplete if MayShow is set
+	IsCut        bool    // the context has left the question open
 }
 
-// findChanges looks for a change that a result may show.
-func (p pass) findChanges() (c changes) {
-	e := p.newEffects(p.Subject)
+// Changes looks for a change that a result may show, in the history that has passed with v.
+func (e *Of) Changes(v *spec.Verdict, hasOracle bool) (c Changes) {
 	isCustom := e.Traits.Family == traits.Other
 	isChange := func(x int32) bool {
 		if _, _, analysed := e.classifyByName(x); analysed || !isCustom && e.declaresChange(x) {
@@ -126,25 +90,25 @@ func (p pass) findChanges() (c changes) {
 		legal, changes := e.stepFromStart(x)
 		return !legal || changes
 	}
-	err := errs.Guarded(func() error {
+	err := spec.Guarded(func() error {
 		// Most passes end among the first calls, with a write that the model has declared.
-		for limit := firstCalls; !c.mayShow; limit *= 8 {
-			c.read, c.unread = p.acknowledgedWrites(e, min(limit, e.View.N))
-			c.mayShow = slices.ContainsFunc(c.read, isChange)
+		for limit := FirstCalls; !c.MayShow; limit *= 8 {
+			c.Read, c.Unread = e.acknowledgedWrites(v, hasOracle, min(limit, e.View.N))
+			c.MayShow = slices.ContainsFunc(c.Read, isChange)
 			if limit >= e.View.N {
 				break
 			}
 		}
-		c.mayShow = c.mayShow || (len(c.unread) > 0 || e.countPendingWrites() > 0) && e.anyResultShowsWrite()
+		c.MayShow = c.MayShow || (len(c.Unread) > 0 || e.CountPendingWrites() > 0) && e.anyResultShowsWrite()
 		return nil
 	})
-	c.mayShow = c.mayShow || err != nil
-	c.isCut = errors.Is(err, spec.ErrInterrupted)
+	c.MayShow = c.MayShow || err != nil
+	c.IsCut = errors.Is(err, spec.ErrInterrupted)
 	return c
 }
 
 // declaresChange reports whether the model's description of the write x shows that it changes the initial state.
-func (e *effects) declaresChange(x int32) bool {
+func (e *Of) declaresChange(x int32) bool {
 	if uses := e.transactions(); uses != nil {
 		storesValue := func(step spec.CellUse) bool { return step.Kind.Updates() && step.Value != history.Null }
 		return slices.ContainsFunc(uses.Steps[x], storesValue)
@@ -155,7 +119,7 @@ func (e *effects) declaresChange(x int32) bool {
 }
 
 // isRead reports whether x is known to change nothing.
-func (e *effects) isRead(x int32) bool {
+func (e *Of) isRead(x int32) bool {
 	if len(e.Analyses) > 0 {
 		if writes, known, analysed := e.classifyByName(x); analysed {
 			// An analysis without updates, such as that of unique ids, takes every call to change the store.
@@ -165,9 +129,9 @@ func (e *effects) isRead(x int32) bool {
 	return e.View.Read != nil && (e.View.Read[x] || e.View.Idle[x])
 }
 
-// anyWriteShown reports whether a write was acknowledged, or a result is not that of the
+// AnyWriteShown reports whether a write was acknowledged, or a result is not that of the
 // initial state.
-func (e *effects) anyWriteShown() bool {
+func (e *Of) AnyWriteShown() bool {
 	v := e.View
 	for x := range int32(v.N) {
 		if v.Read != nil && !v.Info[x] && !v.Read[x] { // the usual end, before any step
@@ -178,10 +142,10 @@ func (e *effects) anyWriteShown() bool {
 }
 
 // anyResultShowsWrite reports whether a result is not that of the initial state.
-func (e *effects) anyResultShowsWrite() bool {
+func (e *Of) anyResultShowsWrite() bool {
 	v := e.View
 	// Learns says that the initial state is unknown. A read then cannot tell a pending write from that state.
-	if e.Learns && e.countPendingWrites() > 0 {
+	if e.Learns && e.CountPendingWrites() > 0 {
 		return true
 	}
 	for x := range int32(v.N) {
@@ -201,8 +165,8 @@ func (e *effects) anyResultShowsWrite() bool {
 	return false
 }
 
-// countPendingWrites counts the pending writes.
-func (e *effects) countPendingWrites() (n int) {
+// CountPendingWrites counts the pending writes.
+func (e *Of) CountPendingWrites() (n int) {
 	v := e.View
 	for x := range int32(v.N) {
 		if !v.Info[x] {
@@ -224,7 +188,7 @@ func (e *effects) countPendingWrites() (n int) {
 }
 
 // stepFromStart performs x in the initial state, and reports whether that is legal and can change the state.
-func (e *effects) stepFromStart(x int32) (legal, changes bool) {
+func (e *Of) stepFromStart(x int32) (legal, changes bool) {
 	m := e.machine()
 	start := m.Init(e.View.Key[x])
 	if many := spec.CapabilitiesOf(m).Nondeterministic; many != nil {
@@ -237,7 +201,7 @@ func (e *effects) stepFromStart(x int32) (legal, changes bool) {
 
 // classifyByName tells by its name whether x is a write. analysed is false, and the rest means nothing, unless the
 // key of x is judged by an analysis. known is false if the analysis does not know the name.
-func (e *effects) classifyByName(x int32) (writes, known, analysed bool) {
+func (e *Of) classifyByName(x int32) (writes, known, analysed bool) {
 	t, ok := e.traits[e.View.Key[x]]
 	if !ok && e.raw != nil {
 		// Keys may have different models, so ask for the traits of a View of x alone.

@@ -1,6 +1,6 @@
 package remark
 
-// This file words the one warning that several packages give.
+// This file words the warnings that several packages give.
 
 import (
 	"context"
@@ -21,4 +21,11 @@ func WarningOfCutProbe(ctx context.Context) spec.Remark {
 	}
 	return ModelNotProbed.About(ranOut).Warning(brief,
 		brief+". So this pass may rest on a model that accepts any result, or that no call changes. "+advice)
+}
+
+// WarningOfNoChange returns the warning, of kind NoWrites or NothingChanged, that no result could show a write. brief
+// says why.
+func WarningOfNoChange(kind Kind, brief string) spec.Remark {
+	return kind.Warning(brief, brief+", so the results were only compared with the initial state. "+
+		"Check that the history has the writes, and that the store accepts them")
 }
