@@ -20,7 +20,7 @@
 //     promises different things to different operations. [LoadLevel] reads such a level from YAML.
 //   - [Climb] checks a history at every level, and [CountAnomalies] counts the anomalies of transactions.
 //   - [MeasureLags], [MeasureStaleness], [ReadAges] and [LinearizableAges] measure how stale the reads were.
-//   - [Hierarchy] and [DrawChart] say which levels imply which.
+//   - [Implies] and [Implications] say which levels imply which.
 //
 // # Kinds of levels
 //

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/levelchart"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -49,17 +50,17 @@ const (
 var hierarchy = pairsOfChart()
 
 func pairsOfChart() (pairs []pair) {
-	c, err := consistency.DrawChart()
+	c, err := levelchart.DrawChart()
 	if err != nil {
 		panic(err)
 	}
-	name := func(at int) string { return consistency.Member(c.Nodes[at].Levels[0]) }
+	name := func(at int) string { return levelchart.Member(c.Nodes[at].Levels[0]) }
 	for _, e := range c.Edges {
 		pairs = append(pairs, pair{stronger: name(e.From), weaker: name(e.To), blind: e.Blind})
 	}
-	for _, r := range consistency.Hierarchy() {
-		if blind := r.Relation == consistency.BlindSame; blind || r.Relation == consistency.Same {
-			pairs = append(pairs, pair{consistency.Member(r.Stronger), consistency.Member(r.Weaker), blind, true})
+	for _, r := range levelchart.Hierarchy() {
+		if blind := r.Relation == levelchart.BlindSame; blind || r.Relation == levelchart.Same {
+			pairs = append(pairs, pair{levelchart.Member(r.Stronger), levelchart.Member(r.Weaker), blind, true})
 		}
 	}
 	return pairs
@@ -513,7 +514,7 @@ func TestHierarchyIsNeighbours(t *testing.T) {
 
 // TestEveryLevelHasAPlace: each family stands in the chart.
 func TestEveryLevelHasAPlace(t *testing.T) {
-	c, err := consistency.DrawChart()
+	c, err := levelchart.DrawChart()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -521,7 +522,7 @@ func TestEveryLevelHasAPlace(t *testing.T) {
 		if f.Name == "eventual" { // it implies no level, and none implies it
 			continue
 		}
-		if !consistency.IsIsolation(f.Name) && !slices.ContainsFunc(c.Nodes, func(n consistency.ChartNode) bool {
+		if !consistency.IsIsolation(f.Name) && !slices.ContainsFunc(c.Nodes, func(n levelchart.ChartNode) bool {
 			return slices.ContainsFunc(n.Levels, func(l string) bool { return l == f.Name || strings.HasPrefix(l, f.Name+":") })
 		}) {
 			t.Errorf("%s has no place in the chart; say in the rows of the hierarchy what it implies", f.Name)

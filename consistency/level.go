@@ -204,3 +204,20 @@ func (l Level) OrderWith(
 ) (levelOrder []order.Source, hints *order.Rules, err error) {
 	return question.OrderWith(l.internal(), v, oracles)
 }
+
+// Implies reports whether the level weaker allows every history that the level stronger allows.
+func Implies(stronger, weaker string) bool { return levels.Implies(stronger, weaker) }
+
+// ImpliesWithOracles is Implies for two checks that have the same oracles. It is false of a few more pairs, because hints
+// may fix the order of the writes. For example, writes-follow-reads then no longer implies monotonic-writes.
+func ImpliesWithOracles(stronger, weaker string) bool {
+	return levels.ImpliesWithOracles(stronger, weaker)
+}
+
+// Implications lists pairs of levels in which the first implies the second. It leaves out the
+// pairs that follow from others.
+func Implications() [][2]string { return levels.Implications() }
+
+// GuaranteeImplications is Implications for the sets of session guarantees under one order: a set implies each that
+// lacks one guarantee of it.
+func GuaranteeImplications() [][2]string { return levels.GuaranteeImplications() }

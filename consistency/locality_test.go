@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/levelchart"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -44,24 +45,24 @@ type localityCase struct {
 }
 
 func (l *localityCase) file(t *testing.T) string {
-	return litmusPath(t, "locality/"+consistency.LocalityFile(l.name))
+	return litmusPath(t, "locality/"+levelchart.LocalityFile(l.name))
 }
 
 // localityCases are the levels of the chart, one of each place, and the related
 // orders.
 func localityCases(t *testing.T) (cases []*localityCase) {
 	t.Helper()
-	chart, err := consistency.DrawChart()
+	chart, err := levelchart.DrawChart()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range chart.Nodes {
-		name := consistency.Member(n.Levels[0])
+		name := levelchart.Member(n.Levels[0])
 		level, err := consistency.LookupLevel(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		cases = append(cases, &localityCase{name: name, level: level, local: level.Local, never: consistency.NeverCrosses(name),
+		cases = append(cases, &localityCase{name: name, level: level, local: level.Local, never: levelchart.NeverCrosses(name),
 			twin: func(s *spec.Subject) (bool, error) { return twinOf(s, name) }})
 	}
 	return append(cases, relatedCases(t)...)
@@ -403,7 +404,7 @@ func TestLocalityFiles(t *testing.T) {
 		if *localityWrite > 0 {
 			l.write(t, *localityWrite)
 		}
-		known = append(known, consistency.LocalityFile(l.name))
+		known = append(known, levelchart.LocalityFile(l.name))
 		raw, err := readHistory(l.file(t))
 		if err != nil {
 			t.Error(err)

@@ -14,6 +14,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/internal/levelchart"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -28,8 +29,8 @@ func separationsKept() (list []separation) {
 			list = append(list, separation{accepts: p.weaker, rejects: p.stronger})
 		}
 	}
-	for _, c := range consistency.Confused() {
-		a, b := consistency.Member(c[0]), consistency.Member(c[1])
+	for _, c := range levelchart.Confused() {
+		a, b := levelchart.Member(c[0]), levelchart.Member(c[1])
 		list = append(list, separation{a, b}, separation{b, a})
 	}
 	return list
@@ -44,7 +45,7 @@ func (s separation) blind() bool {
 // files are where the two histories are kept.
 func (s separation) files(t *testing.T) [2]string {
 	var paths [2]string
-	for i, name := range consistency.PairFiles(s.accepts, s.rejects) {
+	for i, name := range levelchart.PairFiles(s.accepts, s.rejects) {
 		paths[i] = litmusPath(t, "pairs/"+name)
 	}
 	return paths
@@ -59,7 +60,7 @@ func TestPairsAreSeparated(t *testing.T) {
 	var known []string
 	for _, s := range separationsKept() {
 		for i, path := range s.files(t) {
-			known = append(known, consistency.PairFiles(s.accepts, s.rejects)[i])
+			known = append(known, levelchart.PairFiles(s.accepts, s.rejects)[i])
 			raw, err := readHistory(path)
 			if err != nil {
 				t.Error(err)

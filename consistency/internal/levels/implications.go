@@ -132,3 +132,15 @@ func ImpliesByPromise(stronger, weaker string) bool {
 func reach(name string) int {
 	return algo.Count(singleFamilies, func(f family) bool { return Implies(name, f.name) })
 }
+
+// GuaranteeImplications implements consistency.GuaranteeImplications.
+func GuaranteeImplications() (pairs [][2]string) {
+	for set := 1<<len(guarantees) - 1; set > 0; set-- {
+		for g := range guarantees {
+			if less := set &^ (1 << g); less != set && less != 0 {
+				pairs = append(pairs, [2]string{guaranteeSet(set), guaranteeSet(less)})
+			}
+		}
+	}
+	return pairs
+}

@@ -17,6 +17,9 @@ import (
 	"pinyon/engine/spec"
 )
 
+// guaranteesName starts the name of a level that has some session guarantees under a single order.
+const guaranteesName = "single-order:"
+
 // guaranteeBits is a set of session guarantees. Bit i stands for guarantees[i].
 type guaranteeBits uint8
 

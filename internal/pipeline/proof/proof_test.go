@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"pinyon"
-	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/verify"
+	"pinyon/internal/levelchart"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -98,13 +98,13 @@ func writable(g *histgen.Gen) *histgen.Case {
 
 func everyLevel(t *testing.T) []string {
 	list := []string{"../../../testdata/levels/cached-reads.yaml", "cosmos-tla2022:k=100", "bounded-staleness:k=100"}
-	chart, err := consistency.DrawChart()
+	chart, err := levelchart.DrawChart()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, node := range chart.Nodes {
 		for _, pattern := range node.Levels {
-			list = append(list, consistency.Member(pattern))
+			list = append(list, levelchart.Member(pattern))
 		}
 	}
 	return list

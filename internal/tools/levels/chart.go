@@ -5,7 +5,7 @@ import (
 	"html"
 	"strings"
 
-	"pinyon/consistency"
+	"pinyon/internal/levelchart"
 )
 
 const (
@@ -40,15 +40,15 @@ text { fill: #f0f3f6; }
 `
 
 // kindClass is the class of a node's box, and what the legend says of it.
-var kindClass = map[consistency.LevelKind][2]string{
-	consistency.LocalKind:    {"local", "local: keys are checked separately"},
-	consistency.OneOrderKind: {"order", "one order of all operations, across keys"},
-	consistency.ViewsKind:    {"views", "an order for each process, or of writes alone"},
+var kindClass = map[levelchart.LevelKind][2]string{
+	levelchart.LocalKind:    {"local", "local: keys are checked separately"},
+	levelchart.OneOrderKind: {"order", "one order of all operations, across keys"},
+	levelchart.ViewsKind:    {"views", "an order for each process, or of writes alone"},
 }
 
 // labelLines is a node's text: a line for each level, those with parameters cut
 // at the colon and at each plus between guarantees.
-func labelLines(n consistency.ChartNode) (lines []string) {
+func labelLines(n levelchart.ChartNode) (lines []string) {
 	for i, name := range n.Levels {
 		prefix := ""
 		if i > 0 {
@@ -68,7 +68,7 @@ func labelLines(n consistency.ChartNode) (lines []string) {
 }
 
 // chartSVG draws the hierarchy of levels, stronger ones higher.
-func chartSVG(c *consistency.Chart, withLegend bool) string {
+func chartSVG(c *levelchart.Chart, withLegend bool) string {
 	l := layOut(c)
 	top := make([]int, len(l.layers)+1) // y of each layer, and of the legend
 	tall := make([]int, len(l.layers))
@@ -140,7 +140,7 @@ func drawBox(b *strings.Builder, x *box, class string, top, tall int) {
 
 func drawLegend(b *strings.Builder, y int) {
 	x := 0
-	for _, kind := range []consistency.LevelKind{consistency.LocalKind, consistency.OneOrderKind, consistency.ViewsKind} {
+	for _, kind := range []levelchart.LevelKind{levelchart.LocalKind, levelchart.OneOrderKind, levelchart.ViewsKind} {
 		class := kindClass[kind]
 		fmt.Fprintf(b, `<rect class="box %s" x="%d" y="%d" width="22" height="14" rx="3"/>`+"\n"+`<text x="%d" y="%d">%s</text>`+"\n",
 			class[0], x, y, x+30, y+11, class[1])

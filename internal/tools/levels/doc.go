@@ -14,11 +14,11 @@
 //
 //   - There are two hierarchies: that of the levels of single operations, such as linearizable, and that of the
 //     isolation levels, which are for transactions. A level is stronger if it allows fewer histories.
-//   - A consistency.Chart is a hierarchy as a graph. A node lists levels that allow the same histories, and its
+//   - A levelchart.Chart is a hierarchy as a graph. A node lists levels that allow the same histories, and its
 //     first level stands for them all. An edge leads From a stronger node To a weaker one, by their indexes. An
 //     edge is Blind if it holds only for histories whose writes are blind: no operation both reads and writes.
 //   - A pattern is a level's name with placeholders for its parameters, such as "bounded-staleness:t=T". Charts
-//     hold patterns. consistency.Member fills in the values that the example histories use. K stands for a number of
+//     hold patterns. levelchart.Member fills in the values that the example histories use. K stands for a number of
 //     versions, and T for a time.
 //   - A level is local if a history passes whenever each of its keys passes alone.
 //   - A litmus history is a small example in testdata/litmus. A history separates two levels if one allows it and

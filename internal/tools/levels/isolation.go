@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"pinyon/consistency"
+	"pinyon/internal/levelchart"
 )
 
 // isolationExample is a history in testdata/isolation.
@@ -28,7 +29,7 @@ func (e isolationExample) holdsAt(level string) bool {
 // example histories. It fails unless every edge of the chart has an example that the weaker level allows and the
 // stronger one rejects.
 func isolationHierarchy(root string) (hierarchy, error) {
-	c, err := consistency.DrawIsolationChart()
+	c, err := levelchart.DrawIsolationChart()
 	if err != nil {
 		return hierarchy{}, err
 	}

@@ -3,8 +3,8 @@ package main
 import (
 	"slices"
 
-	"pinyon/consistency"
 	"pinyon/internal/algo"
+	"pinyon/internal/levelchart"
 )
 
 // box is a node of the chart in its layer, or the place where an edge passes
@@ -36,7 +36,7 @@ const (
 	sweeps    = 40
 )
 
-func layOut(c *consistency.Chart) *layout {
+func layOut(c *levelchart.Chart) *layout {
 	l := &layout{}
 	depth := depths(c)
 	for i, n := range c.Nodes {
@@ -73,7 +73,7 @@ func (l *layout) add(b box) int {
 }
 
 // depths are the longest ways from above, by node.
-func depths(c *consistency.Chart) []int {
+func depths(c *levelchart.Chart) []int {
 	depth := make([]int, len(c.Nodes))
 	for range c.Nodes { // as many rounds as a way can be long
 		for _, e := range c.Edges {

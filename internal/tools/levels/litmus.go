@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"pinyon/consistency"
+	"pinyon/internal/levelchart"
 )
 
 // litmusAliases is the file testdata/litmus/aliases.json. A history that serves as several examples is stored only
@@ -21,7 +21,7 @@ type litmusAliases map[string]string
 // their chart, with functions that give the example histories.
 func singleOperationHierarchy(root string) (hierarchy, error) {
 	var l litmusAliases
-	c, errChart := consistency.DrawChart()
+	c, errChart := levelchart.DrawChart()
 	text, err := os.ReadFile(filepath.Join(root, "testdata", "litmus", "aliases.json"))
 	err = cmp.Or(errChart, err, json.Unmarshal(text, &l))
 	localityEntry := func(pattern string) string { return l.localityEntry(c, pattern) }
@@ -33,23 +33,23 @@ func (l litmusAliases) path(file string) string { return "testdata/litmus/" + cm
 
 // separating returns the paths of two histories that the first level allows and the second rejects.
 func (l litmusAliases) separating(allows, rejects string) []string {
-	files := consistency.PairFiles(consistency.Member(allows), consistency.Member(rejects))
+	files := levelchart.PairFiles(levelchart.Member(allows), levelchart.Member(rejects))
 	return []string{l.path("pairs/" + files[0]), l.path("pairs/" + files[1])}
 }
 
 // localityEntry returns the entry that shows why a level, or a variant of it, cannot be checked key by key. It is
 // "" for a level that is local and has no such variant.
-func (l litmusAliases) localityEntry(c *consistency.Chart, pattern string) string {
+func (l litmusAliases) localityEntry(c *levelchart.Chart, pattern string) string {
 	const shown = ": each key of this history passes, but the whole does not"
 	switch variant, ok := nonLocalVariants[pattern]; {
 	case ok:
 		return entry("local, but not "+variant.change+shown, l.path("locality/"+variant.file))
-	case c.Nodes[c.Place(pattern)].Kind == consistency.LocalKind: // Place is the index of the level's node
+	case c.Nodes[c.Place(pattern)].Kind == levelchart.LocalKind: // Place is the index of the level's node
 		return ""
-	case consistency.NeverCrosses(pattern): // local in theory, so there is no example against it
+	case levelchart.NeverCrosses(pattern): // local in theory, so there is no example against it
 		return entry("checked whole, though it never orders different keys")
 	}
-	return entry("not local"+shown, l.path("locality/"+consistency.LocalityFile(consistency.Member(pattern))))
+	return entry("not local"+shown, l.path("locality/"+levelchart.LocalityFile(levelchart.Member(pattern))))
 }
 
 // nonLocalVariants lists, by pattern, small changes that would cost a local level its locality. TestLocality of

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/docs"
+	"pinyon/internal/levelchart"
 )
 
 func TestGeneratedFilesAreCurrent(t *testing.T) {
@@ -42,7 +43,7 @@ func TestChartIsWellFormed(t *testing.T) {
 // TestLayersOfTheChart: every line leads down, no two boxes of a layer overlap,
 // and nothing lies left of the edge.
 func TestLayersOfTheChart(t *testing.T) {
-	c, err := consistency.DrawChart()
+	c, err := levelchart.DrawChart()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,11 +15,12 @@ import (
 	"strings"
 
 	"pinyon/consistency"
+	"pinyon/internal/levelchart"
 )
 
 // hierarchy is a chart of levels, with example histories for its statements.
 type hierarchy struct {
-	*consistency.Chart
+	*levelchart.Chart
 	// separating returns the paths of histories that the first level allows and the second rejects.
 	separating func(allows, rejects string) []string
 	// localityEntry returns an entry about the locality of a level, or "" if there is nothing to say.
@@ -85,13 +86,13 @@ func (h hierarchy) describe(pattern string) string {
 func (h hierarchy) relatedEntries(pattern string) (text string) {
 	// Hierarchy lists the known relations between pairs of levels. BlindSame says that the two are equal if all
 	// writes are blind.
-	for _, r := range consistency.Hierarchy() {
+	for _, r := range levelchart.Hierarchy() {
 		pair := []string{r.Stronger, r.Weaker}
-		if i := slices.Index(pair, pattern); i >= 0 && r.Relation == consistency.BlindSame {
+		if i := slices.Index(pair, pattern); i >= 0 && r.Relation == levelchart.BlindSame {
 			text += entry("the same as " + pair[1-i] + ifWritesAreBlind)
 		}
 	}
-	for _, pair := range consistency.Confused() {
+	for _, pair := range levelchart.Confused() {
 		if i := slices.Index(pair[:], pattern); i >= 0 {
 			other := pair[1-i]
 			text += entry("neither stronger nor weaker than "+other+": only "+pattern+" allows",

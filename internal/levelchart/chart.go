@@ -1,9 +1,10 @@
-package levels
+package levelchart
 
 import (
 	"slices"
 	"strings"
 
+	"pinyon/consistency"
 	"pinyon/engine/solver/txn"
 	"pinyon/internal/algo"
 )
@@ -104,7 +105,7 @@ var members = []Row{
 var blindRows = []Row{
 	{"causal-memory", "pram", BlindOnly},
 	{"regular-weak", "prefix-sequential", BlindOnly}, // not timeline: clock error by node makes circles of real time
-	{sessionName, "per-key-sequential", BlindOnly},
+	{"session", "per-key-sequential", BlindOnly},
 	{"read-your-writes", "monotonic-writes", BlindOnly},
 	{"monotonic-reads", "monotonic-writes", BlindOnly},
 	{"monotonic-writes", "prefix-sequential", BlindOnly},
@@ -133,25 +134,12 @@ var neverCrosses = []string{"read-your-writes", "monotonic-reads"}
 // NeverCrosses reports whether a level that is not split could be.
 func NeverCrosses(level string) bool { return slices.Contains(neverCrosses, level) }
 
-// guaranteeRows are the sets of session guarantees under one order: a set
-// implies each that lacks one guarantee of it.
-func guaranteeRows() (rows []Row) {
-	for set := 1<<len(guarantees) - 1; set > 0; set-- {
-		for g := range guarantees {
-			if less := set &^ (1 << g); less != set && less != 0 {
-				rows = append(rows, Row{guaranteeSet(set), guaranteeSet(less), Stronger})
-			}
-		}
-	}
-	return rows
-}
-
-// Hierarchy implements consistency.Hierarchy.
-func Hierarchy() (rows []Row) {
-	rows = algo.Map(Implications(), func(p [2]string) Row { return Row{p[0], p[1], Stronger} })
-	rows = append(rows, members...)
-	rows = append(rows, guaranteeRows()...)
-	return append(rows, blindRows...)
+// Hierarchy lists the rows that the chart is drawn from: consistency.Implications, the rows of levels with
+// parameters, and those of blind histories.
+func Hierarchy() []Row {
+	rowOf := func(p [2]string) Row { return Row{p[0], p[1], Stronger} }
+	guaranteeRows := algo.Map(consistency.GuaranteeImplications(), rowOf)
+	return slices.Concat(algo.Map(consistency.Implications(), rowOf), members, guaranteeRows, blindRows)
 }
 
 // Confused lists pairs of levels, patterns as in Row, that are easily confused
@@ -239,7 +227,7 @@ func (c *Chart) add(name string, rows []Row) error {
 	if c.Place(name) >= 0 {
 		return nil
 	}
-	l, err := LookupLevel(Member(name))
+	l, err := consistency.LookupLevel(Member(name))
 	if err != nil {
 		return err
 	}
@@ -288,13 +276,17 @@ func (c *Chart) reduce() {
 	}
 }
 
-// PairFiles implements consistency.PairFiles.
+// PairFiles names the two litmus histories, in testdata/litmus/pairs, that one
+// level accepts and another rejects. A history with several names has one file;
+// testdata/litmus/aliases.json maps the other names to it.
 func PairFiles(accepts, rejects string) [2]string {
 	name := fileName.Replace(accepts) + "--not--" + fileName.Replace(rejects)
 	return [2]string{name + ".jsonl", name + "--2.jsonl"}
 }
 
-// LocalityFile implements consistency.LocalityFile.
+// LocalityFile names the litmus history, in testdata/litmus/locality, of which
+// the level allows each key alone and not both together. It may be an alias, as
+// with PairFiles.
 func LocalityFile(level string) string { return fileName.Replace(level) + ".jsonl" }
 
 var fileName = strings.NewReplacer(":", "-", "=", "-", "+", "-", ",", "-")
