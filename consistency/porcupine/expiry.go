@@ -86,10 +86,7 @@ func (m *Model) noteLimit(to *spec.Remarks, verdict spec.Kind, parts []partition
 	case !m.limits(parts...):
 		const brief = "Model.PendingExpires had no effect"
 		const text = brief + ", because no operation has the Return math.MaxInt64 that marks a timeout"
-		kind := remark.SettingUnused
-		if !slices.ContainsFunc(parts, m.hasUnmarkedTimeout) {
-			kind = kind.Excused()
-		}
+		kind := remark.SettingUnused.ExcusedIf(!slices.ContainsFunc(parts, m.hasUnmarkedTimeout))
 		to.AddRemarks(kind.Warning(brief, text))
 	case verdict == spec.Violation:
 		// This replaces the engine's warning, which names a flag of the command.

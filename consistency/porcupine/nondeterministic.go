@@ -9,6 +9,7 @@ import (
 	"context"
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/phrase"
 )
@@ -112,7 +113,7 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 func (p *powerSet) equal(a, b any) bool {
 	setA := a.([]any)
 	setB := b.([]any)
-	return len(setA) == len(setB) && !slices.ContainsFunc(setA, func(s any) bool { return !p.has(setB, s) })
+	return len(setA) == len(setB) && algo.All(setA, func(s any) bool { return p.has(setB, s) })
 }
 
 // hash is a sum, so that it does not depend on the order of the members. Their hashes are scrambled

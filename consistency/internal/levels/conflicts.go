@@ -26,7 +26,7 @@ type orderFunc = func(v *history.View, r *order.Rules) error
 // read as a choice.
 func conflictValidity(toReads orderFunc) spec.Validity {
 	over := func(base spec.Machine, v *history.View) (spec.Machine, error) {
-		clocks, err := withDeadlines(v, toReads)
+		clocks, err := WithDeadlines(v, toReads)
 		if err != nil {
 			return nil, err
 		}
@@ -60,8 +60,8 @@ func sessionPlaces(c *order.Clock) []ondemand.SessionPlace {
 	return places
 }
 
-// withDeadlines returns the sources of an order, and those that it has for the pending writes that expire.
-func withDeadlines(v *history.View, levelOrder orderFunc) ([]order.Source, error) {
+// WithDeadlines returns the sources of an order, and those that it has for the pending writes that expire.
+func WithDeadlines(v *history.View, levelOrder orderFunc) ([]order.Source, error) {
 	r := order.NewRules(v)
 	if err := levelOrder(v, r); err != nil || v.PendingExpires <= 0 {
 		return r.Hard, err

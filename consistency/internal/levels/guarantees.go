@@ -164,13 +164,10 @@ func readsOverlappingWrites(v *history.View) []bool {
 // node makes it two clocks, every pair is asked.
 func countApart(sources []order.Source, writes []int32) func(read int32) int {
 	if len(sources) > 1 {
-		return func(read int32) (n int) {
-			for _, w := range writes {
-				if slices.ContainsFunc(sources, func(s order.Source) bool { return s.Precedes(w, read) || s.Precedes(read, w) }) {
-					n++
-				}
-			}
-			return n
+		return func(read int32) int {
+			return algo.Count(writes, func(w int32) bool {
+				return slices.ContainsFunc(sources, func(s order.Source) bool { return s.Precedes(w, read) || s.Precedes(read, w) })
+			})
 		}
 	}
 	c := sources[0].Relation.(*order.Clock)

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -55,12 +56,7 @@ func (f *levelFile) ordering(inner func(v *history.View, r *order.Rules) error) 
 			if err != nil {
 				return err
 			}
-			lacking := 0
-			for i := range int32(v.N) {
-				if b.Eval(i, i) == rule.Unknown {
-					lacking++
-				}
-			}
+			lacking := algo.Count(v.Positions(), func(x int32) bool { return b.Eval(x, x) == rule.Unknown })
 			if lacking > 0 {
 				r.Notice("%d of %d operations lack a hint that class %d of level %s uses, so they do not match it", lacking, v.N, k+1, f.name)
 			}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -28,10 +29,7 @@ func (l Level) UnusedClasses(v *history.View) (unused []UnusedClass) {
 		return nil
 	}
 	conditions := l.file.conditionsOn(v)
-	classOf := make([]int, v.N)
-	for x := range classOf {
-		classOf[x] = firstMatch(conditions, int32(x))
-	}
+	classOf := algo.Map(v.Positions(), func(x int32) int { return firstMatch(conditions, x) })
 	for class := range conditions {
 		if !slices.Contains(classOf, class) {
 			unused = append(unused, l.file.describeUnused(v, class, classOf))

@@ -155,11 +155,7 @@ func newReplay(v *history.View, machine spec.Machine, hasTimes bool) *replay {
 		lags:     make([]Age, v.N),
 		places:   make([]int64, v.N),
 	}
-	for x := range int32(v.N) {
-		if v.MakesVersion(x) && !v.Info[x] {
-			r.acknowledged = append(r.acknowledged, x)
-		}
-	}
+	r.acknowledged = algo.Filter(v.Positions(), func(x int32) bool { return v.MakesVersion(x) && !v.Info[x] })
 	order.SortBy(r.acknowledged, r.end)
 	for x := range r.rank {
 		r.rank[x] = sort.Search(len(r.acknowledged), func(i int) bool { return r.end[r.acknowledged[i]] >= r.begin[x] })

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 	"pinyon/internal/witness"
@@ -208,11 +209,8 @@ func nameIf(isRequired bool, name string) []string {
 	return []string{name}
 }
 
-func oracleNames(q *Question) (names []string) {
-	for i := range q.Oracles {
-		names = append(names, q.Oracles[i].Name)
-	}
-	return names
+func oracleNames(q *Question) []string {
+	return algo.Map(q.Oracles, func(o order.Oracle) string { return o.Name })
 }
 
 func testLevelOrder(b budget.Budget, s *Subhistory, ops []int32) error {

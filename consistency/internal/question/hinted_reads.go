@@ -20,7 +20,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"time"
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
@@ -183,19 +182,12 @@ type agingRead struct{ op, writes int32 }
 
 // newWindowMonitor returns the monitor for the operations of v.
 func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error) {
-	full := order.NewRules(v)
-	if err := w.FullOrder(v, full); err != nil {
+	full, err := levels.WithDeadlines(v, w.FullOrder)
+	if err != nil {
 		return nil, err
 	}
-	if v.PendingExpires > 0 {
-		deadlines, err := order.Expiry(v, time.Duration(v.PendingExpires), w.FullOrder)
-		if err != nil {
-			return nil, err
-		}
-		full.Hard = append(full.Hard, deadlines...)
-	}
 	facts := &windowFacts{VersionWindow: w, view: v, owed: make([]int32, v.N)}
-	for _, source := range full.Hard {
+	for _, source := range full {
 		clock := source.Relation.(*order.Clock)
 		if source.Name == order.SessionName && v.ClockError.ByNode == nil {
 			clock = withoutEdgesInRealTime(v, clock)
@@ -204,7 +196,7 @@ func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error)
 	}
 	if !w.Aged && sessionsChangeClocks(v) { // with a bound in time, reads are in no session
 		facts.hasChains = true
-		facts.clocks = closedClocks(v, full.Hard)
+		facts.clocks = closedClocks(v, full)
 	}
 	missed := w.MissedWrites(v)
 	for x := range int32(v.N) {

@@ -59,3 +59,29 @@ func (q *Question) applyModelRules() *spec.Proof {
 func (q *Question) hasLinearizableRule() bool {
 	return q.Subject.RefuteLinearizable != nil && q.Level.IsLinearizable(q.View)
 }
+
+// A Replay follows the state of each key through an order of operations.
+type Replay struct {
+	model  spec.Machine
+	view   *history.View
+	states map[int32]int32 // by key
+}
+
+// PlainReplay returns a Replay of the operations of v in the plain model.
+func (q *Question) PlainReplay(ctx context.Context, v *history.View) Replay {
+	return Replay{spec.Deterministic(q.PlainMachines(ctx, v)()), v, map[int32]int32{}}
+}
+
+// Step applies op, and returns the state of its key before and after. An illegal operation is skipped.
+func (r Replay) Step(op int32) (before, after int32, isLegal bool) {
+	key := r.view.Key[op]
+	before, isKnown := r.states[key]
+	if !isKnown {
+		before = r.model.Init(key)
+	}
+	if after, isLegal = r.model.Step(before, op); !isLegal {
+		after = before
+	}
+	r.states[key] = after
+	return before, after, isLegal
+}

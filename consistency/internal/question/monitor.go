@@ -60,8 +60,7 @@ func NumberingTest(
 	newMachine := func() spec.Machine { return s.Machine(ctx, s.View, false) }
 	all := append(NumberingMonitors(rules, s, newMachine), gapMonitors(rules, s, newMachine)...)
 	return func(ops []int32) bool {
-		trial := all.Clone()
-		return !slices.ContainsFunc(ops, func(op int32) bool { return !trial.Admit(op) })
+		return algo.All(ops, all.Clone().Admit)
 	}
 }
 

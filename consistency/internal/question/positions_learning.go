@@ -8,7 +8,11 @@ package question
 // the next reads have not seen yet. So it waits, and must keep fitting, until the next write that is not idle.
 // A follower that fits only before its leader does not wait.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
 
 // knowledge is a state of the model, with the followers that would narrow it, and the spans that keep it from
 // changing (positions_spans.go).
@@ -115,11 +119,8 @@ type learningMachine struct {
 
 func (m *learningMachine) numberOf(k knowledge) int32 {
 	const bytesPerEntry, bytesPerFollower = 100, 8
-	text := string(k.appendTo(nil))
-	number, isKnown := m.numbers[text]
-	if !isKnown {
-		number = int32(len(m.known))
-		m.numbers[text] = number
+	number, isNew := algo.Number(m.numbers, string(k.appendTo(nil)))
+	if isNew {
 		m.known = append(m.known, k)
 		m.bytes += int64(bytesPerEntry + bytesPerFollower*(len(k.waiting)+len(k.open)))
 	}

@@ -138,20 +138,14 @@ func (s *Subhistory) BrokenSpans(b budget.Budget, ops []int32) (broken []BrokenS
 	if len(m.spanOf) == 0 {
 		return nil
 	}
-	states := map[int32]int32{}   // by key
+	replay := Replay{m.Machine, m.view, map[int32]int32{}}
 	lastChange := map[int32]int{} // by key: an index in ops
 	lastMember := map[int32]int{} // by leader: an index in ops
 	for i, op := range ops {
 		b.Check()
 		key := m.view.Key[op]
-		if _, isKnown := states[key]; !isKnown {
-			states[key] = m.Init(key)
-		}
-		if next, isLegal := m.Machine.Step(states[key], op); isLegal {
-			if m.changes(states[key], op, next) {
-				lastChange[key] = i
-			}
-			states[key] = next
+		if before, after, isLegal := replay.Step(op); isLegal && m.changes(before, op, after) {
+			lastChange[key] = i
 		}
 		if span, isMember := m.spanOf[op]; isMember {
 			if first, isOpen := lastMember[span.leader]; isOpen && first < lastChange[key] {

@@ -71,7 +71,7 @@ func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, op
 	if uses := s.cellUses(b); uses != nil {
 		// One key holds all that transactions touch, so no rearrangement could move an attempt past any write.
 		for _, log := range algo.SortedKeys(groupsOf) {
-			isWrite := setOf(writesOf[log])
+			isWrite := algo.Set(writesOf[log])
 			for i, group := range groupsOf[log] {
 				first, last := extentOf(group, index)
 				if write := writeBeforeAttempt(r, uses, ops[first:last+1], group, isWrite); write >= 0 {
@@ -131,14 +131,6 @@ func withinExtents(ops []int32, index []int, groupsOf map[int32][]views.SamePosi
 	return within
 }
 
-func setOf(ops []int32) map[int32]bool {
-	set := make(map[int32]bool, len(ops))
-	for _, op := range ops {
-		set[op] = true
-	}
-	return set
-}
-
 // cellUses returns the steps of the operations if those are transactions, and otherwise nil.
 func (s *Subhistory) cellUses(b budget.Budget) *spec.CellUses {
 	if !s.question.Subject.Transactional {
@@ -157,7 +149,7 @@ func writeBeforeAttempt(r *order.Rules, uses *spec.CellUses, ops []int32, group 
 			return change.Kind.Updates() && slices.ContainsFunc(uses.Steps[other], usesCell)
 		})
 	}
-	isRead, isAttempt := setOf(group.Reads), setOf(group.Attempts)
+	isRead, isAttempt := algo.Set(group.Reads), algo.Set(group.Attempts)
 	var readsSoFar, writesAfterRead []int32
 	for _, op := range ops {
 		switch {
@@ -224,19 +216,12 @@ func plainReads(v *history.View, source *order.Source) []bool {
 
 // changesIn returns a copy of mayChange without the operations that leave their key's state as it is in an order.
 func (s *Subhistory) changesIn(b budget.Budget, ops []int32, mayChange []bool) []bool {
-	v := s.Rules().View
 	changes := slices.Clone(mayChange)
-	model := spec.Deterministic(s.question.PlainMachines(b.Context(), v)())
-	states := map[int32]int32{} // by key
+	replay := s.question.PlainReplay(b.Context(), s.Rules().View)
 	for _, op := range ops {
 		b.Check()
-		state, isKnown := states[v.Key[op]]
-		if !isKnown {
-			state = model.Init(v.Key[op])
-		}
-		if next, isLegal := model.Step(state, op); isLegal {
-			changes[op] = changes[op] && next != state
-			states[v.Key[op]] = next
+		if before, after, isLegal := replay.Step(op); isLegal && after == before {
+			changes[op] = false
 		}
 	}
 	return changes

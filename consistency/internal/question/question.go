@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // ErrOptions marks options that do not go together.
@@ -203,12 +204,7 @@ func (q *Question) withClauses() *Question {
 		brokenRule: sync.OnceValue(q.applyModelRules),
 		trials:     map[trialID]*trial{},
 	}
-	q.clauses = nil
-	for _, c := range clauses {
-		if c.requiredBy(q) != nil {
-			q.clauses = append(q.clauses, c)
-		}
-	}
+	q.clauses = algo.Filter(clauses, func(c *clause) bool { return c.requiredBy(q) != nil })
 	return q
 }
 

@@ -101,20 +101,11 @@ func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 
 // firstMisplacedRead returns the first read with hints that is illegal in the plain model, in this order, or -1.
 func (s *Subhistory) firstMisplacedRead(b budget.Budget, ops []int32) int32 {
-	v := s.Rules().View
 	isHinted, _ := hintedReads(s.Rules())
-	model := spec.Deterministic(s.question.PlainMachines(b.Context(), v)())
-	states := map[int32]int32{} // by key
+	replay := s.question.PlainReplay(b.Context(), s.Rules().View)
 	for _, op := range ops {
 		b.Check()
-		state, isKnown := states[v.Key[op]]
-		if !isKnown {
-			state = model.Init(v.Key[op])
-		}
-		next, isLegal := model.Step(state, op)
-		if isLegal {
-			states[v.Key[op]] = next
-		} else if isHinted[op] {
+		if _, _, isLegal := replay.Step(op); !isLegal && isHinted[op] {
 			return op
 		}
 	}

@@ -58,10 +58,7 @@ func (q *Question) lastOfOtherKey(session *order.Clock) []int32 {
 	bySession := levels.SortedBySession(v, session)
 	last := make([]int32, v.N)
 	type pair struct{ a, b int32 } // last operation, and last one of another key than a's
-	latest := make([]pair, len(v.ProcessName))
-	for p := range latest {
-		latest[p] = pair{-1, -1}
-	}
+	latest := slices.Repeat([]pair{{-1, -1}}, len(v.ProcessName))
 	before := slices.Clone(latest) // as it was before the siblings of x
 	for _, x := range bySession {
 		p := latest[v.Process[x]]

@@ -261,7 +261,7 @@ func (c *checker) decideWithConditions(
 			return p, err
 		}
 	}
-	p, err = c.searchWithConditions(b, t, rules, start)
+	p, err = c.searchWithConditions(b, t, rules, start, true /* mayBeEager */)
 	p.Translate(func(x int32) int32 { return t.keep[x] })
 	return p, err
 }

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -22,13 +23,8 @@ import (
 func statesForAttempt(n int) int64 { return 10_000 + 20*int64(n) }
 
 // searchWithConditions decides the subhistory t, which has the rules r and the monitors start. Operations in the result
-// are positions in r.View.
-func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, start question.Monitors) (spec.Part, error) {
-	return c.searchMonitored(b, t, r, start, true /* mayBeEager */)
-}
-
-// searchMonitored is searchWithConditions. Unless mayBeEager is set, it also tries to place a read later than it fits.
-func (c *checker) searchMonitored(
+// are positions in r.View. Unless mayBeEager is set, it also tries to place a read later than it fits.
+func (c *checker) searchWithConditions(
 	b budget.Budget, t task, r *order.Rules, start question.Monitors, mayBeEager bool,
 ) (spec.Part, error) {
 	v := r.View
@@ -234,11 +230,8 @@ func (m *modelStates) class(op int32) int32 {
 	if m.classes == nil {
 		m.classes = map[[2]int32]int32{}
 	}
-	pair := [2]int32{m.view.Key[op], spec.ClassOf(m.model, op)}
-	if _, known := m.classes[pair]; !known {
-		m.classes[pair] = int32(len(m.classes))
-	}
-	return m.classes[pair]
+	class, _ := algo.Number(m.classes, [2]int32{m.view.Key[op], spec.ClassOf(m.model, op)})
+	return class
 }
 
 func (m *modelStates) Clone() question.Monitor {

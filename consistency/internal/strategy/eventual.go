@@ -45,10 +45,7 @@ const approximateCounts = "some counts that are not settled were only held betwe
 
 // decideConvergence decides one key. The outcome has positions in t.keep.
 func (c *checker) decideConvergence(b budget.Budget, t task) (plan.Outcome, error) {
-	ops := make([]int32, len(t.keep))
-	for i, x := range t.keep {
-		ops[i] = c.whole[x]
-	}
+	ops := algo.Map(t.keep, func(x int32) int32 { return c.whole[x] })
 	r := converge.Result{Kind: spec.Unknown}
 	var err error
 	ranOut := b.Run(func() { r, err = converge.Check(b, c.subject, ops, *c.level.Settling) })

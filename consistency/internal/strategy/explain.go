@@ -126,11 +126,7 @@ func (k *cutter) stands(core []int32) bool {
 	if err != nil {
 		return false
 	}
-	ops := make([]int32, len(core))
-	for i, x := range core {
-		ops[i] = k.c.whole[k.task.keep[x]]
-	}
-	return brute.Core(k.c.subject, d, nil, ops) == nil
+	return brute.Core(k.c.subject, d, nil, k.c.inSubject(k.task, core)) == nil
 }
 
 // cut is the decision of a part as it stood at one of its returns.

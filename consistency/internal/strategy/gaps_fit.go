@@ -83,10 +83,8 @@ func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []in
 		return nil
 	}
 	log := walk.LogOf(r)
-	var occupying []int32
 	occupies := question.OccupationTest(c.subject, r, log, c.question.PlainMachines(b.Context(), v))
-	occupying = algo.Filter(witness, occupies)
-	return walk.Fit(r, log, witness, occupying)
+	return walk.Fit(r, log, witness, algo.Filter(witness, occupies))
 }
 
 // walkEachKey walks along the log for each key alone. The result is the first violation, or a pass with the merged

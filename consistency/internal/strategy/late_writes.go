@@ -79,26 +79,18 @@ func (c *checker) lateKeys(v *spec.Verdict, limit time.Duration) (late []lateKey
 		}
 		if v.Split {
 			t := task{key: p.Key, keep: c.question.Keys()[i].Ops}
-			late = append(late, lateKey{task: t, witness: positionsIn(t, p.Witness), states: p.States})
+			late = append(late, lateKey{task: t, witness: c.positionsIn(t, p.Witness), states: p.States})
 			continue
 		}
 		byKey := algo.Group(len(c.view.KeyName), p.Witness, func(x int32) int32 { return c.view.Key[x] })
 		for _, t := range c.tasks() {
 			if ops := byKey.Of(c.view.Key[t.keep[0]]); hasLateWrite(c.view, ops, limit) {
 				states := p.States * int64(len(t.keep)) / int64(c.view.N)
-				late = append(late, lateKey{task: t, witness: positionsIn(t, ops), states: states})
+				late = append(late, lateKey{task: t, witness: c.positionsIn(t, ops), states: states})
 			}
 		}
 	}
 	return late
-}
-
-// positionsIn returns the positions that some operations of t have in it.
-func positionsIn(t task, ops []int32) []int32 {
-	return algo.Map(ops, func(x int32) int32 {
-		at, _ := slices.BinarySearch(t.keep, x)
-		return int32(at)
-	})
 }
 
 // hasLateWrite reports whether an order has a pending write after an operation that was called over limit later.

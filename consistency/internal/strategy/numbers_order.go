@@ -107,18 +107,11 @@ func withOccupiedPositions(r *order.Rules, changes []bool) []order.Log {
 // changingWrites marks the writes that change the state of their key in the legal order ops.
 func (c *checker) changingWrites(b budget.Budget, r *order.Rules, ops []int32) []bool {
 	v := r.View
-	model := spec.Deterministic(c.question.PlainMachines(b.Context(), v)())
+	replay := c.question.PlainReplay(b.Context(), v)
 	changes := make([]bool, v.N)
-	states := map[int32]int32{}
 	for _, op := range ops {
-		before, known := states[v.Key[op]]
-		if !known {
-			before = model.Init(v.Key[op])
-		}
-		if after, legal := model.Step(before, op); legal { // the level may let a read see another state
-			changes[op] = !v.Read[op] && after != before
-			states[v.Key[op]] = after
-		}
+		before, after, _ := replay.Step(op) // it is illegal if the level lets a read see another state
+		changes[op] = !v.Read[op] && after != before
 	}
 	return changes
 }

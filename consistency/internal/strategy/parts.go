@@ -142,14 +142,15 @@ func (c *checker) taskWith(b budget.Budget, rules *order.Rules, m spec.Machine) 
 	return job
 }
 
+// inSubject returns the positions in the subject of some operations of a part.
+func (c *checker) inSubject(t task, ops []int32) []int32 {
+	return algo.Map(ops, func(x int32) int32 { return c.whole[t.keep[x]] })
+}
+
 // cut returns the level's rules for some operations of a part, of which some count as
 // pending. It returns nil if there are none, or the level cannot order them.
 func (c *checker) cut(t task, ops []int32, pending []bool) *order.Rules {
-	inSubject := make([]int32, len(ops))
-	for i, x := range ops {
-		inSubject[i] = c.whole[t.keep[x]]
-	}
-	r := order.NewRules(c.subject.Cut(inSubject, pending))
+	r := order.NewRules(c.subject.Cut(c.inSubject(t, ops), pending))
 	if len(ops) == 0 || c.level.Order(r.View, r) != nil {
 		return nil
 	}

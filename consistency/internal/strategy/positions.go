@@ -233,11 +233,11 @@ func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
 			return
 		}
 		together := slices.Concat(conditions, question.KeepingPositionsTogether(rules))
-		found, err := c.searchWithConditions(b, t, rules, together)
+		found, err := c.searchWithConditions(b, t, rules, together, true /* mayBeEager */)
 		if exact := c.question.PositionsMonitors(b.Context(), rules); err == nil && found.Kind == spec.Violation {
 			found.Kind = spec.Vacuous // that search has asked too much, so it proves nothing
 			if exact != nil {
-				found, err = c.searchMonitored(b, t, rules, slices.Concat(conditions, exact), false /* mayBeEager */)
+				found, err = c.searchWithConditions(b, t, rules, slices.Concat(conditions, exact), false /* mayBeEager */)
 			}
 		}
 		c.gaveUpOnPositions = gaveUpBefore || found.Kind == spec.Unknown

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 )
 
@@ -39,11 +40,9 @@ func (c *checker) noteSwappedWrites(v *spec.Verdict) {
 	}
 	// Look for a swapped pair among the operations that prove the stricter level's violation.
 	example := ""
-	involved := map[int32]bool{}
+	var involved map[int32]bool
 	if proof := stricter.Parts[0].Proof; proof != nil {
-		for _, x := range proof.Ops {
-			involved[x] = true
-		}
+		involved = algo.Set(proof.Ops)
 	}
 	if first, second, ok := c.findSwappedWrites(slices.DeleteFunc(found, func(x int32) bool { return !involved[x] })); ok {
 		s := c.subject

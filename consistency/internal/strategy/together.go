@@ -99,10 +99,7 @@ func (c *checker) byInterleaving() (plan.Outcome, error) {
 // interleave merges the witnesses of all keys by time. Each key keeps its order, so the result is legal. The caller
 // must check that it obeys hard order.
 func interleave(r *order.Rules, keys []spec.Part, b budget.Budget) []int32 {
-	linearizations := make([][]int32, len(keys))
-	for i := range keys {
-		linearizations[i] = keys[i].Witness
-	}
+	linearizations := algo.Map(keys, func(p spec.Part) []int32 { return p.Witness })
 	return (&paths.Problem{Rules: r, Budget: b}).Interleave(linearizations)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Of is the history of ops alone, with those of inFlight pending. Both lists ascend.
@@ -19,11 +20,11 @@ func Of(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
 	codes := map[int32]int32{}
 	v.KeyName = nil // a check pays for every key, also for one without operations
 	for i, k := range v.Key {
-		if _, ok := codes[k]; !ok {
-			codes[k] = int32(len(codes))
+		code, isNew := algo.Number(codes, k)
+		if isNew {
 			v.KeyName = append(v.KeyName, s.View.KeyName[k])
 		}
-		v.Key[i] = codes[k]
+		v.Key[i] = code
 	}
 	sub.Asks = through(s.Asks, ops)
 	sub.ID = through(s.ID, ops)
