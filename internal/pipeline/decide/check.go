@@ -12,9 +12,9 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
-	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
@@ -33,8 +33,6 @@ type Check struct {
 	MeasuringOracles []order.Oracle
 	// IsWithheld says that the verdict, or that of a key, is unknown because this may be the wrong question.
 	IsWithheld bool
-	// GuessOracle does its work when it is first called.
-	GuessOracle func() *hints.OracleGuess
 
 	// Undefined is the Result before Define, and Unbound that before Bind. A second check may start from either.
 	Undefined, Unbound *Result
@@ -186,12 +184,8 @@ func (c *Check) RunEngine(ctx context.Context) error {
 
 // reportOracles copies the oracles from the Definitions into the Report.
 func (r *Result) reportOracles() {
-	r.Report.Oracles = nil
-	r.Report.CheckedOracles = nil
-	for _, oracle := range r.Definitions.Oracles {
-		r.Report.Oracles = append(r.Report.Oracles, oracle.Name)
-		r.Report.CheckedOracles = append(r.Report.CheckedOracles, oracle)
-	}
+	r.Report.Oracles = algo.Map(r.Definitions.Oracles, func(o order.Oracle) string { return o.Name })
+	r.Report.CheckedOracles = append([]order.Oracle(nil), r.Definitions.Oracles...)
 }
 
 // InitialText describes the initial value for the report: the given one, or else the model's initial state.

@@ -9,11 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+	"unicode"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
@@ -300,9 +300,16 @@ func (k *kind[T]) Stored(path, name, text string) (T, error) {
 // then 0.
 func StoredOracle(path, name, text string) (order.Oracle, error) {
 	strict := Oracles.(*kind[order.Oracle])
-	lenient := &kind[order.Oracle]{flag: strict.flag, lookup: oracles.Lookup, parseYAML: strict.parseYAML}
-	strict.mu.Lock()
-	lenient.registered = maps.Clone(strict.registered)
-	strict.mu.Unlock()
+	lenient := &kind[order.Oracle]{
+		flag: strict.flag, lookup: oracles.Lookup, parseYAML: strict.parseYAML, registered: strict.Registered(),
+	}
 	return lenient.Stored(path, name, text)
+}
+
+// WordsOf returns the words of a level from a YAML file. Among them are the hints that it reads, to choose the class
+// of each operation.
+func WordsOf(level consistency.Level) []string {
+	return strings.FieldsFunc(level.Text(), func(c rune) bool {
+		return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
+	})
 }

@@ -50,9 +50,7 @@ func knownByName(o order.Oracle) order.Oracle {
 func (k *kind[T]) Registered() map[string]T {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	defs := map[string]T{}
-	maps.Copy(defs, k.registered)
-	return defs
+	return maps.Clone(k.registered)
 }
 
 // List returns the program's own definitions, sorted by name.

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -250,10 +249,7 @@ func (d *dryRun) listUnusedHints() {
 	converges := func(rule models.Rule) bool { return rule.Model.Traits.Workload.Converging }
 	judgesFinalReads := set.Level.IsEventual() || set.Model.Traits.Workload.Converging ||
 		slices.ContainsFunc(set.Model.Rules, converges)
-	// A level from a YAML file may read hints too.
-	wordsOfLevel := strings.FieldsFunc(set.Level.Text(), func(c rune) bool {
-		return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
-	})
+	wordsOfLevel := definitions.WordsOf(set.Level)
 	unused := slices.DeleteFunc(history.NewView(d.Input.Raw).Hints.Names(), func(name string) bool {
 		return name == "final" && judgesFinalReads || slices.Contains(wordsOfLevel, name) ||
 			slices.ContainsFunc(set.Oracles, func(o order.Oracle) bool { return slices.Contains(o.Hints, name) })
@@ -277,9 +273,7 @@ func (d *dryRun) listUncheckedResults() {
 		}
 	}
 	if names := algo.SortedKeys(count); len(names) > 0 {
-		d.addUnused("results", names, "those of %s", interpret.SomeNames(phrase.Each(names, func(name string) string {
-			return name + " (" + phrase.Count(count[name], "time") + ")"
-		})))
+		d.addUnused("results", names, "those of %s", interpret.SomeCounts(count))
 	}
 	imported := d.Input.Imported
 	if n := imported.AbortedReads; n > 0 {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -25,9 +24,8 @@ import (
 	"pinyon/oracles"
 )
 
-// addWarnings adds what the verdict of the engine assumes about the model and the hints. guess computes the evidence
-// about guessed oracles when it is first called, so it is available even if the check has left r.Guess nil.
-func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, guess func() *hints.OracleGuess) {
+// addWarnings adds what the verdict of the engine assumes about the model and the hints.
+func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options) {
 	if o.Definitions.Oracles == nil { // a header names its oracles for all levels, including those that have no use for one
 		excuse(r.Report.Verdict, remark.OracleUnused.Is)
 	}
@@ -45,7 +43,7 @@ func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, gue
 	}
 	if !o.Engine.Mute { // a muted check is only asked for its verdict
 		warned := len(r.Report.Verdict.Warnings())
-		warnOfUnusedHints(ctx, r, guess)
+		warnOfUnusedHints(ctx, r)
 		if len(r.Report.Verdict.Warnings()) == warned { // such a warning says more than the notice
 			noteHintsWithoutOracle(r)
 		}
@@ -64,7 +62,7 @@ func excuse(v *spec.Verdict, isExcused func(spec.Remark) bool) {
 
 // warnOfUnusedHints warns if a bound on staleness holds only as far as values and times can tell,
 // although the history has hints that might show a stale read. If it has none, that is only a notice.
-func warnOfUnusedHints(ctx context.Context, r *decide.Result, guess func() *hints.OracleGuess) {
+func warnOfUnusedHints(ctx context.Context, r *decide.Result) {
 	rep := &r.Report
 	names := hints.Names(rep.Subject.View.Hints)
 	declined := r.Definitions.Oracles != nil && len(r.Definitions.Oracles) == 0 // by --oracle none
@@ -254,10 +252,7 @@ func noteHintsWithoutOracle(r *decide.Result) {
 	case rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
 		return
 	}
-	// A level from a YAML file reads hints too, to choose the class of each operation.
-	wordsOfLevel := strings.FieldsFunc(r.Definitions.Level.Text(), func(c rune) bool {
-		return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
-	})
+	wordsOfLevel := definitions.WordsOf(r.Definitions.Level)
 	names := slices.DeleteFunc(hints.Ordering(rep.Subject.View.Hints), func(name string) bool {
 		return slices.Contains(wordsOfLevel, name)
 	})

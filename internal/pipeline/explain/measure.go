@@ -37,11 +37,11 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		return err
 	}
 	announceViolation(o, rep.Verdict)
-	addWarnings(ctx, &c.Result, o, c.GuessOracle)
+	addWarnings(ctx, &c.Result, o)
 	// A muted check, which is asked only for its verdict, usually skips this warning. But this one is a window
 	// of a growing history, whose warnings go into the final result.
 	if o.Engine.Mute && o.EarlierGuess != nil && hints.Names(c.Subject.View.Hints) != "" {
-		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
+		warnOfUnusedHints(ctx, &c.Result)
 	}
 	if c.IsWithheld {
 		return errs.Located(rep.Path, withholdMeasurements(ctx, c))

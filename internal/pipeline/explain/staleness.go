@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/settings"
@@ -53,10 +54,7 @@ func replayOrder(v *history.View, r *order.Rules) error {
 				c.In[x] = n
 			}
 			name, _ := v.Hints[log].Text(x)
-			if _, known := logs[name]; !known {
-				logs[name] = int32(len(logs))
-			}
-			c.Within[x] = logs[name]
+			c.Within[x], _ = algo.Number(logs, name)
 		}
 		r.AddHard(h.read, c)
 	}

@@ -132,7 +132,7 @@ func (s *stream) restartKeys(keys []*keyState, verdict spec.Kind, why string, sk
 			k.pastVerdict = verdict
 			k.whyUnknown = why
 		}
-		s.returnToWindow(k.consumed)
+		s.lines = append(s.lines, k.consumed...) // the next parse sorts them into place
 		k.consumed = nil
 		k.cutState = cutState{unknownStart: true, lastCutReturn: longAgo, horizon: longAgo}
 		k.restart = &restart{skipUntil: skipUntil, pendingUntil: history.Never}

@@ -71,7 +71,7 @@ func (s *stream) whyAmbiguous(ctx context.Context, p problem) string {
 		return ""
 	}
 	for _, r := range s.answerReadings(p.windowCheck) {
-		if s.refutedReadings[r.Flags] {
+		if slices.Contains(s.refutedReadings, r.Flags) {
 			continue
 		}
 		needsUnknownStart := anyGuessed(p.keys) || slices.ContainsFunc(p.keys, func(k *keyState) bool { return k.restsOn(r) })
@@ -117,7 +117,7 @@ func (s *stream) answerReadings(c *windowCheck) []reconsider.AnswerReading {
 // isRefuted reports whether the history fails under the reading r, at its beginning or on any key in memory. c is the
 // check of the latest window.
 func (s *stream) isRefuted(ctx context.Context, c *windowCheck, r reconsider.AnswerReading) bool {
-	if c.shared.unrefuted[r.Flags] {
+	if slices.Contains(c.shared.unrefuted, r.Flags) {
 		return false
 	}
 	isRefuted := s.beginningFailsUnder(ctx, r)
@@ -127,20 +127,11 @@ func (s *stream) isRefuted(ctx context.Context, c *windowCheck, r reconsider.Ans
 		isRefuted = s.keysFailUnder(ctx, keys, r, true /* lenient */)
 	}
 	if isRefuted {
-		s.refutedReadings = withKey(s.refutedReadings, r.Flags)
+		s.refutedReadings = append(s.refutedReadings, r.Flags)
 	} else {
-		c.shared.unrefuted = withKey(c.shared.unrefuted, r.Flags)
+		c.shared.unrefuted = append(c.shared.unrefuted, r.Flags)
 	}
 	return isRefuted
-}
-
-// withKey adds a key to a set, which may be nil, and returns the set.
-func withKey(set map[string]bool, key string) map[string]bool {
-	if set == nil {
-		set = map[string]bool{}
-	}
-	set[key] = true
-	return set
 }
 
 // keysFailUnder reports whether some keys certainly fail under the reading r. A lenient check assumes nothing about

@@ -18,7 +18,7 @@ type sharedFacts struct {
 	indexByID       map[int64]int32
 	hintRules       *order.Rules
 	answerReadings  *[]reconsider.AnswerReading
-	unrefuted       map[string]bool // by their flags: the readings that isRefuted has tried in vain
+	unrefuted       []string // by their flags: the readings that isRefuted has tried in vain
 }
 
 // hintsAreOrdered reports whether the hints of c are a total order, which package discard requires to cut its

@@ -75,8 +75,8 @@ type stream struct {
 	namesByFile bool // the name of every process includes that of its file
 
 	// These serve to rule out other readings of the results; see other_readings.go.
-	beginning       *history.Raw    // the first operations; nil until discarding begins
-	refutedReadings map[string]bool // by their flags
+	beginning       *history.Raw // the first operations; nil until discarding begins
+	refutedReadings []string     // by their flags
 
 	overdueCalls map[callID]line // see overdue.go
 	requests     knownRequests   // see requests.go

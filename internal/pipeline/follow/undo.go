@@ -112,7 +112,7 @@ func (s *stream) restoreKeys(keys []*keyState) bool {
 	restoring := map[*keyState]bool{}
 	for _, k := range keys {
 		restoring[k] = true
-		s.returnToWindow(k.withheld)
+		s.lines = append(s.lines, k.withheld...) // the next parse sorts them into place
 		k.withheld = nil
 		k.withheldValues = nil
 	}
@@ -133,17 +133,12 @@ func (s *stream) restoreKeys(keys []*keyState) bool {
 		undidCut = true
 		entry.lines = slices.DeleteFunc(entry.lines, func(l line) bool {
 			if restoring[l.key] {
-				s.returnToWindow([]line{l})
+				s.lines = append(s.lines, l)
 			}
 			return restoring[l.key]
 		})
 	}
 	return undidCut || len(s.lines) > linesBefore
-}
-
-// returnToWindow appends lines to the window. The next parse sorts them into place.
-func (s *stream) returnToWindow(lines []line) {
-	s.lines = append(s.lines, lines...)
 }
 
 // restoreAll is restoreKeys for all keys. If no line is gone for good, the stream is then as if it had never

@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"pinyon/engine/budget"
@@ -173,10 +174,7 @@ func hasLateOp(r *pipeline.Result, longer *history.Raw) bool {
 	if explanation == nil {
 		return true
 	}
-	for _, op := range explanation.Needs {
-		if i := int(op); h.Outcome(i) != history.Info && firstNewCall <= h.Return(i)+h.Header.TimeOrigin {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(explanation.Needs, func(op int32) bool {
+		return h.Outcome(int(op)) != history.Info && firstNewCall <= h.Return(int(op))+h.Header.TimeOrigin
+	})
 }

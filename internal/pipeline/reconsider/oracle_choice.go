@@ -23,11 +23,11 @@ import (
 // ChooseOracles is the decide.OracleChooser of every check. Under a bound on staleness, a guessed oracle joins the
 // Definitions.
 func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context.Context) error) {
-	c.GuessOracle = lazyGuess(ctx, c.Subject, c.Options)
+	guess := lazyGuess(ctx, c.Subject, c.Options)
 	unchosen := c.Result
 	choose := func() {
 		c.Result = unchosen
-		c.MeasuringOracles = stalenessOracles(&c.Result, c.Subject, c.Options, c.GuessOracle)
+		c.MeasuringOracles = stalenessOracles(&c.Result, c.Subject, c.Options, guess)
 	}
 	choose()
 	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0

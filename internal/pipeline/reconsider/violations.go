@@ -3,6 +3,7 @@ package reconsider
 // This file compares the violations of two checks of one history, key by key.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -84,13 +85,7 @@ func suspects(p *spec.Part) (ops []int32) {
 }
 
 func lastToBeCalled(v *history.View, ops []int32) int32 {
-	last := ops[0]
-	for _, op := range ops {
-		if v.Call[op] > v.Call[last] {
-			last = op
-		}
-	}
-	return last
+	return slices.MaxFunc(ops, func(a, b int32) int { return cmp.Compare(v.Call[a], v.Call[b]) })
 }
 
 // describeFailures says where some violations are, as in " on key a (see op 3 (run.jsonl:5))". It may be "".

@@ -93,12 +93,10 @@ func (t Taker) WarnOfIdle(o *Options, h *history.Header, model string, v *histor
 			if strings.HasSuffix(s.field, ".ClockError") && v.Order == history.ByLine && !v.Untimed {
 				brief += " on the order of events"
 			}
-			kind := remark.SettingUnused.About(s.shown)
 			// A header is written for every check of its history. A setting about the search asks for no result, and
 			// one about times is idle only if something else gives the order of the events.
-			if strings.HasPrefix(s.field, "Header.") || s.topic == aboutSearch || s.topic == aboutTimes {
-				kind = kind.Excused()
-			}
+			isExcused := strings.HasPrefix(s.field, "Header.") || s.topic == aboutSearch || s.topic == aboutTimes
+			kind := remark.SettingUnused.About(s.shown).ExcusedIf(isExcused)
 			warnings = append(warnings, kind.Warning(brief, brief+", because "+why))
 		}
 	}

@@ -131,12 +131,7 @@ func (r *register) startState() int32 {
 
 // unplacedUpdates lists the pending updates that are not in r.linearized.
 func (r *register) unplacedUpdates() []int32 {
-	placed := map[int32]bool{}
-	for _, x := range r.updates {
-		if r.view.Info[x] {
-			placed[x] = true
-		}
-	}
+	placed := algo.Set(algo.Filter(r.updates, func(x int32) bool { return r.view.Info[x] }))
 	return algo.Filter(r.Ops, func(x int32) bool { return r.view.Info[x] && !placed[x] })
 }
 

@@ -102,9 +102,7 @@ func newMultiStartMachine(resumed *resumedMachine, v *history.View) *multiStartM
 		placedByAny:    map[int32]bool{},
 		numbers:        map[branch]int32{},
 	}
-	keys := slices.Clone(v.Key)
-	algo.Sort32(keys)
-	for _, key := range slices.Compact(keys) {
+	for _, key := range algo.SortedSet(slices.Clone(v.Key)) {
 		for _, start := range m.starts[key] {
 			for _, i := range start.Placed {
 				m.placedByAny[i] = true

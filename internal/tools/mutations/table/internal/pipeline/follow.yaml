@@ -103,7 +103,7 @@
 
 - rule: A pending write comes back when a key does not pass.
   file: undo.go
-  old: 's.returnToWindow(k.withheld)'
+  old: 's.lines = append(s.lines, k.withheld...)'
   new: ''
   test: TestPendingWriteTakesEffectLate
 
