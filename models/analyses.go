@@ -56,8 +56,7 @@ func Analyses() []Analysis {
 	txns := analysis.TxnSteps{Ops: registerFormat.operationTable, Parse: registerFormat.parse}
 	// The analysis watch looks only at what a transaction writes, so its ranges may be of any revision.
 	etcdTxn := etcdTxnShape(decode.Optional("revision", decode.Position))
-	fileData := analysis.FileData{Shape: bytesShape, Bytes: bytesOf}
-	all := algo.Map(analysis.All(txns, etcdTxn, fileData), publicAnalysis)
+	all := algo.Map(analysis.All(txns, etcdTxn), publicAnalysis)
 	algo.SortFunc(all, func(a, b Analysis) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -225,13 +225,7 @@ func describeCache(s cacheState) string {
 	if s.waiting.empty() {
 		return text
 	}
-	return text + listed(", with puts of ", s.waiting.Len(), func(yield func(string) bool) {
-		for v := range s.waiting.All() {
-			if !yield(v.Label()) {
-				return
-			}
-		}
-	}, ", ", " to come")
+	return text + listed(", with puts of ", s.waiting.Len(), keyLabels(s.waiting), ", ", " to come")
 }
 
 func cacheText(in cacheIn, out *history.Value) string {

@@ -16,49 +16,6 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// cells describes the model multi-register, which txns implements. Its transactions are lists of Micro: a read or
-// a write of one key. t.first is the initial value of a key. The output of a transaction repeats its input, with
-// the results of the reads.
-func (t txns) cells() *spec.Cells[List[Micro], List[Micro]] {
-	return &spec.Cells[List[Micro], List[Micro]]{
-		Transactions: true,
-		Initial:      func(_ string, key history.Value) history.Value { return t.first(key) },
-		Steps: func(steps []spec.CellStep, in List[Micro], out *List[Micro]) ([]spec.CellStep, bool) {
-			for _, m := range cmp.Or(out, &in).Slice() {
-				switch {
-				// in this model that restores the initial value, which no step can express
-				case m.Write && m.Value == history.Absent:
-					return nil, false
-				case m.Write:
-					steps = append(steps, spec.CellStep{Kind: spec.CellWrite, Key: m.Key, Value: m.Value})
-				case out != nil:
-					steps = append(steps, spec.CellStep{Kind: spec.CellRead, Key: m.Key, Value: m.Value})
-				}
-			}
-			return steps, true
-		},
-	}
-}
-
-// cells describes the model list-append, which the type lists implements. Its transactions append to lists and
-// read them.
-func (l lists) cells() *spec.Cells[List[ListStep], List[ListStep]] {
-	return &spec.Cells[List[ListStep], List[ListStep]]{
-		Transactions: true,
-		Initial:      func(_ string, key history.Value) history.Value { return l.initialValue(key) },
-		Steps: func(steps []spec.CellStep, in List[ListStep], out *List[ListStep]) ([]spec.CellStep, bool) {
-			for _, s := range cmp.Or(out, &in).Slice() {
-				if s.Append {
-					steps = append(steps, spec.CellStep{Kind: spec.CellAppend, Key: s.Key, Value: s.Elem})
-				} else if out != nil {
-					steps = append(steps, spec.CellStep{Kind: spec.CellReadList, Key: s.Key, List: s.List.Slice()})
-				}
-			}
-			return steps, true
-		},
-	}
-}
-
 // bankCells describes the model bank, with a cell for each account. first has the initial balances.
 func bankCells(first Map) *spec.Cells[BankIn, BankOut] {
 	return &spec.Cells[BankIn, BankOut]{
@@ -115,7 +72,7 @@ func kvCells(initial []history.Member, gone history.Value) *spec.Cells[KVIn, his
 	number := func(v history.Value) history.Value { return replaceNull(replaceNull(v, gone), history.Int(0)) }
 	return &spec.Cells[KVIn, history.Value]{
 		Initial: func(key string, _ history.Value) history.Value {
-			// initialUnder looks up the key's initial value, which is null if it has none.
+			// initialUnderLabel looks up the key's initial value, which is null if it has none.
 			return number(initialUnderLabel(initial, key))
 		},
 		Steps: func(steps []spec.CellStep, in KVIn, out *history.Value) ([]spec.CellStep, bool) {

@@ -76,7 +76,7 @@ func elementsOf(initial history.Value) ([]history.Value, error) {
 	if decode.IsNil(initial) {
 		return nil, nil
 	}
-	if k := initial.Kind(); k != history.KindArray && k != history.KindSet {
+	if !decode.IsList(initial) {
 		return nil, fmt.Errorf("want an array of elements, got %s", decode.Brief(initial))
 	}
 	elems, _ := initial.Elems()
@@ -90,4 +90,12 @@ func containerElements(initial history.Value) ([]history.Value, error) {
 		return nil, fmt.Errorf("%s cannot be an element: it means empty", decode.Brief(elems[i]))
 	}
 	return elems, err
+}
+
+// startingWith makes a container's model from the elements of its initial value.
+func startingWith[M any](model func(elems ...history.Value) M) func(initial history.Value) (M, error) {
+	return func(initial history.Value) (M, error) {
+		elems, err := containerElements(initial)
+		return model(elems...), err
+	}
 }

@@ -173,8 +173,5 @@ func dequeEntry() Entry {
 		take("", "pop-back", "poll-last", "remove-last", "rpop"),
 		take("", "peek-front", "peek-first", "peek", "get-first", "front"),
 		take("", "peek-back", "peek-last", "get-last", "back"),
-	}, func(initial history.Value) (m spec.Model[Line, DequeIn, history.Value], err error) {
-		elems, err := containerElements(initial)
-		return Deque(elems...), err
-	})
+	}, startingWith(Deque))
 }

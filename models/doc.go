@@ -1,7 +1,7 @@
 // Package models holds Pinyon's models, which are sequential specifications of objects such as registers, queues and
 // locks, and their registry.
 //
-// Every model is a typed spec.Model that a library user can call without any
+// Most models are a typed spec.Model that a library user can call without any
 // JSON, with constructors for its inputs:
 //
 //	m := models.Register(history.Int(0))

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -48,15 +49,6 @@ func EtcdDo(op EtcdOp) EtcdIn { return EtcdIn{F: op.F, Then: ListOf(op)} }
 // EtcdTxn does then where every comparison holds, and otherwise does other.
 func EtcdTxn(compare []EtcdCompare, then, other []EtcdOp) EtcdIn {
 	return EtcdIn{F: "txn", Compare: ListOf(compare...), Then: ListOf(then...), Else: ListOf(other...)}
-}
-
-// etcdLease grants a lease, or revokes it and with it the keys that are bound
-// to it.
-func etcdLease(grant bool, lease history.Value) EtcdIn {
-	if grant {
-		return EtcdIn{F: "lease-grant", Lease: lease}
-	}
-	return EtcdIn{F: "lease-revoke", Lease: lease}
 }
 
 // EtcdKey is what etcd holds under a key.
@@ -224,12 +216,14 @@ func looks(branch List[EtcdOp], results []history.Value) bool {
 }
 
 func etcdText(in EtcdIn, out *history.Value) string {
-	text, then := in.F, listed("", in.Then.Len(), texts(in.Then), ", ", "")
+	branch := func(ops List[EtcdOp]) string { return joined(algo.Map(ops.Slice(), EtcdOp.String), ", ") }
+	text := in.F
 	switch {
 	case in.F == "txn":
-		text = "txn if " + listed("", in.Compare.Len(), texts(in.Compare), " and ", "") + " then " + then + " else " + listed("", in.Else.Len(), texts(in.Else), ", ", "")
+		condition := joined(algo.Map(in.Compare.Slice(), EtcdCompare.String), " and ")
+		text = "txn if " + condition + " then " + branch(in.Then) + " else " + branch(in.Else)
 	case in.Then.Len() > 0:
-		text = then
+		text = branch(in.Then)
 	case in.Lease != history.Absent:
 		text += " " + in.Lease.Label()
 	}

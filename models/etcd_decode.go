@@ -94,10 +94,8 @@ var etcdTargets = []string{"mod_revision", "create_revision", "version", "value"
 // targetOf returns what a comparison is about, or "" if that is unclear. A client that prints a struct writes all
 // targets, and those that it does not use have zero values.
 func targetOf(comparison history.Value) string {
-	given := slices.DeleteFunc(slices.Clone(etcdTargets), func(t string) bool {
-		return comparison.Get(t) == history.Absent
-	})
-	set := slices.DeleteFunc(slices.Clone(given), func(t string) bool { return isZeroValue(comparison.Get(t)) })
+	given := algo.Filter(etcdTargets, func(t string) bool { return comparison.Get(t) != history.Absent })
+	set := algo.Filter(given, func(t string) bool { return !isZeroValue(comparison.Get(t)) })
 	switch {
 	case len(given) == 1:
 		return given[0]
@@ -226,10 +224,11 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	revision := decode.Optional("revision", decode.Position)
 	for _, r := range etcdRequests(revision) {
 		add(r.f, decode.Record(append(r.fields, decode.Ignored("op"))...), func(request history.Value) EtcdIn {
+			in := EtcdDo(etcdOp(r.f, request))
 			if r.f == "range" {
-				return EtcdIn{F: etcdOp(r.f, request).F, Then: ListOf(etcdOp(r.f, request)), Revision: decode.Int64(request.Get("revision"))}
+				in.Revision = decode.Int64(request.Get("revision"))
 			}
-			return EtcdDo(etcdOp(r.f, request))
+			return in
 		})
 	}
 	add("txn", etcdTxnShape(unset("revision")[0]), etcdTxnOf)
@@ -238,8 +237,12 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	chosenID := decode.Anything.Where("the ID of the lease; if etcd chose it, record the ID from its answer",
 		func(id history.Value) bool { return !isZeroValue(id) })
 	granted := decode.Record(decode.Required("lease", chosenID))
-	add("lease-grant", granted, func(request history.Value) EtcdIn { return etcdLease(true, request.Get("lease")) })
-	add("lease-revoke", lease, func(request history.Value) EtcdIn { return etcdLease(false, request.Get("lease")) })
+	add("lease-grant", granted, func(request history.Value) EtcdIn {
+		return EtcdIn{F: "lease-grant", Lease: request.Get("lease")}
+	})
+	add("lease-revoke", lease, func(request history.Value) EtcdIn {
+		return EtcdIn{F: "lease-revoke", Lease: request.Get("lease")}
+	})
 	add("compact", decode.Arguments(revision, decode.Ignored("physical")), func(request history.Value) EtcdIn {
 		return EtcdIn{F: "compact", Revision: decode.Int64(request.Get("revision"))}
 	})

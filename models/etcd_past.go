@@ -104,7 +104,7 @@ func (p *pastRanges) cases(in EtcdIn, out *history.Value) []spec.Case {
 	cases := etcdCases(in, out)
 	if cases != nil && p.idOf(in, out) != history.Absent {
 		earlier := readOnlyCase(revisionIs("=", in.Revision))
-		etcdListed(&earlier, in.Then.Slice()[0], newEtcdResult(*out))
+		etcdListed(&earlier, in.Then.Slice()[0], *out)
 		cases[0].Earlier = &earlier
 	}
 	return cases

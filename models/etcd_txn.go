@@ -2,7 +2,6 @@ package models
 
 import (
 	"cmp"
-	"iter"
 	"strings"
 
 	"pinyon/engine/history"
@@ -141,10 +140,7 @@ func (t *etcdTxn) look(op EtcdOp) []history.Member {
 	if op.Limit > 0 && int64(count) > op.Limit {
 		list = list[:op.Limit]
 	}
-	kvs := make([]history.Value, len(list))
-	for i := range list {
-		kvs[i] = list[i].kv
-	}
+	kvs := algo.Map(list, func(f found) history.Value { return f.kv })
 	return []history.Member{field("kvs", history.Array(kvs...)), field("count", history.Int(int64(count)))}
 }
 
@@ -154,20 +150,6 @@ func (t *etcdTxn) revoke(lease history.Value) {
 	for key, k := range t.Keys.All() {
 		if k.Lease == lease {
 			t.Keys, t.changed = t.Keys.remove(key), true
-		}
-	}
-}
-
-// texts yields the elements of a list in words.
-func texts[T interface {
-	comparable
-	String() string
-}](l List[T]) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for _, v := range l.Slice() {
-			if !yield(v.String()) {
-				return
-			}
 		}
 	}
 }

@@ -6,8 +6,6 @@ package models
 
 import (
 	"cmp"
-	"encoding/base64"
-	"encoding/hex"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -33,62 +31,19 @@ type extentOut struct {
 	errno    string // the error of an fsync, or ""
 }
 
-// bytesShape is data in any of the forms in which it may be recorded. Its normal form is a string or, since a string
-// cannot hold every byte, an array of one string in hexadecimal. bytesOf reads either.
-var bytesShape = decode.OneOf(
-	decode.Text,
-	encodedBytes("hex", hex.DecodeString),
-	encodedBytes("base64", base64.StdEncoding.DecodeString),
-	decode.Custom("", func(r decode.Recorded) (history.Value, bool) {
-		elems, _ := r.Out.Elems()
-		data := make([]byte, len(elems))
-		for i, e := range elems {
-			n, ok := e.Int64()
-			data[i] = byte(n)
-			if !ok || n != int64(data[i]) {
-				return history.Absent, false
-			}
-		}
-		return inHex(data), r.Out.Kind() == history.KindArray
-	}),
-).Called(`a string, an array of bytes, {"hex": ...} or {"base64": ...}`)
-
-// encodedBytes returns the shape of an object whose one field has data in the encoding of that name.
-func encodedBytes(name string, decodeText func(string) ([]byte, error)) decode.Shape {
-	object := decode.Record(decode.Required(name, decode.Text))
-	return decode.Custom("", func(r decode.Recorded) (history.Value, bool) {
-		normal, ok := object.ReadOutput(r)
-		data, err := decodeText(decode.BareName(normal.Get(name)))
-		return inHex(data), ok && err == nil
-	})
-}
-
-func inHex(data []byte) history.Value { return history.Array(history.String(hex.EncodeToString(data))) }
-
-// bytesOf returns the data in the normal form of bytesShape.
-func bytesOf(normal history.Value) string {
-	if text, isText := normal.Str(); isText {
-		return text
-	}
-	encoded, _ := decode.Pair(normal)
-	data, _ := hex.DecodeString(decode.BareName(encoded))
-	return string(data)
-}
-
 // extentOps returns the operations of the model.
 func extentOps() []decode.Operation[*extentIn, extentOut] {
 	offset := decode.Required("offset", decode.Position)
-	write := decode.Arguments(offset, decode.Required("data", bytesShape))
+	write := decode.Arguments(offset, decode.Required("data", decode.Bytes))
 	read := decode.Arguments(offset, decode.Optional("length", decode.Position))
 	allocate := decode.Arguments(offset, decode.Required("length", decode.Position))
 	truncate := decode.Arguments(decode.Required("size", decode.Position))
-	errno := decode.Anything.Where("", func(v history.Value) bool { return decode.Errno(v) != "" })
 	return []decode.Operation[*extentIn, extentOut]{{
 		OpDoc: OpDoc{F: "write", Aliases: []string{"pwrite"}},
-		Takes: write.Noting("the data is " + bytesShape.Form()),
+		Takes: write.Noting("the data is " + decode.Bytes.Form()),
 		Input: func(normal history.Value) (*extentIn, string) {
 			args := write.Fields(normal)
-			data := bytesOf(args[1])
+			data := decode.BytesOf(args[1])
 			return rangeInput("write", args[0], history.Int(int64(len(data))), data)
 		},
 		// After a mere acknowledgement, the output is not known, and all bytes count as written.
@@ -106,9 +61,8 @@ func extentOps() []decode.Operation[*extentIn, extentOut] {
 			// the length 0 stands for any; see applyLength
 			return rangeInput("read", args[0], cmp.Or(args[1], history.Int(0)), "")
 		},
-		Returns: decode.OneOf(bytesShape, decode.Null.Means(history.String(""))).Called(bytesShape.Form()).
-			Noting("less than length only at the end of the file"),
-		Output:  decode.To(func(data history.Value) extentOut { return extentOut{byteRun: &byteRun{data: bytesOf(data)}} }),
+		Returns: decode.BytesRead,
+		Output:  decode.To(func(data history.Value) extentOut { return extentOut{byteRun: &byteRun{data: decode.BytesOf(data)}} }),
 		NilRead: true,
 	}, {
 		OpDoc: OpDoc{F: "truncate", Aliases: []string{"ftruncate"}},
@@ -130,7 +84,7 @@ func extentOps() []decode.Operation[*extentIn, extentOut] {
 		OpDoc: OpDoc{F: "fsync", Aliases: []string{"fdatasync", "sync"}},
 		// Each operation needs an input of its own, which bindExtent completes.
 		Takes: decode.Nothing, Input: decode.From(func(history.Value) *extentIn { return &extentIn{f: "fsync"} }),
-		Returns: decode.OneOf(errno, decode.CallSucceeded.Means(history.True)).Called(`nothing, or an error such as "EIO"`),
+		Returns: decode.SuccessOrErrno,
 		Output:  decode.To(func(result history.Value) extentOut { return extentOut{errno: decode.Errno(result)} }),
 	}}
 }

@@ -233,10 +233,14 @@ func kvText(in KVIn, out *history.Value) string {
 	return in.F + " " + in.Value.Label()
 }
 
-// initialUnder finds a key among the members of an initial value, null when it
+// initialUnderLabel finds the key with this label among the members of an initial value, null when it
 // is not there; the very key wins over one that only means it.
-func initialUnder(members []history.Member, key history.Value) history.Value {
+func initialUnderLabel(members []history.Member, label string) history.Value {
 	found := history.Null
+	if len(members) == 0 { // this saves parsing the label
+		return found
+	}
+	key := history.ParseLabel(label)
 	for _, m := range members {
 		if m.Key == key {
 			return m.Value
@@ -246,14 +250,6 @@ func initialUnder(members []history.Member, key history.Value) history.Value {
 		}
 	}
 	return found
-}
-
-// initialUnderLabel is initialUnder for the label of a key, which it parses only if there are members.
-func initialUnderLabel(members []history.Member, label string) history.Value {
-	if len(members) == 0 {
-		return history.Null
-	}
-	return initialUnder(members, history.ParseLabel(label))
 }
 
 // canMeanKey reports whether name, written in an initial value, means the key. A

@@ -5,12 +5,12 @@ package models
 // instead reads the cell 100. So on a key where an append may meet a number, every number stands for its digits.
 
 import (
-	"cmp"
+	"math"
 	"slices"
-	"sort"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/models/internal/decode"
 )
 
@@ -166,32 +166,14 @@ func appendMayMeetNumber(h *history.Raw, name func(i int) string, ops []int, dig
 			withNumber = append(withNumber, i)
 		}
 	}
-	lastOverwrite := latestBefore(overwrites, h.Return, h.Invoke)
-	lastNumber := latestBefore(withNumber, h.Invoke, h.Return)
+	// The latest call of an overwrite that has returned by a given time, and the latest return of a number that was
+	// called by then.
+	lastOverwrite := algo.GreatestUpTo(algo.Map(overwrites, h.Return), algo.Map(overwrites, h.Invoke))
+	lastNumber := algo.GreatestUpTo(algo.Map(withNumber, h.Invoke), algo.Map(withNumber, h.Return))
 	return slices.ContainsFunc(appends, func(i int) bool {
-		numberUntil, hasNumber := lastNumber(min(h.Return(i), history.Never-1) + 1)
-		overwrittenAfter, isOverwritten := lastOverwrite(h.Invoke(i))
-		return hasNumber && (!isOverwritten || numberUntil >= overwrittenAfter)
+		numberUntil := lastNumber(h.Return(i))
+		return numberUntil != math.MinInt64 && numberUntil >= lastOverwrite(h.Invoke(i)-1)
 	})
-}
-
-// latestBefore returns a function that finds the latest second time of the ops whose first time is before a limit.
-func latestBefore(ops []int, first, second func(i int) int64) func(limit int64) (latest int64, found bool) {
-	slices.SortFunc(ops, func(a, b int) int { return cmp.Compare(first(a), first(b)) })
-	latest := make([]int64, len(ops)) // latest[n] is the answer among ops[:n+1]
-	for n, i := range ops {
-		latest[n] = second(i)
-		if n > 0 {
-			latest[n] = max(latest[n], latest[n-1])
-		}
-	}
-	return func(limit int64) (int64, bool) {
-		n := sort.Search(len(ops), func(n int) bool { return first(ops[n]) >= limit })
-		if n == 0 {
-			return 0, false
-		}
-		return latest[n-1], true
-	}
 }
 
 // keysWithText returns the keys that are appended to, and that are evidently no lists of numbers: some piece is a

@@ -4,24 +4,22 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 )
 
-// Proofs hold a digest of these texts, so the quick way to write them must not differ.
-func TestRecordedListTextIsThatOfTheModel(t *testing.T) {
-	want := asRecorded(listFormat, ListAppend(history.Absent), func(s spec.CellStep, _ bool) ListStep {
-		return ListStep{Append: s.Kind.Updates(), Key: s.Key, Elem: s.Value, List: ListOf(s.List...)}
-	}).Text
+// Proofs hold a digest of these texts, so the quick way to write a list must not differ from the usual one.
+func TestTextOfListAppend(t *testing.T) {
+	text := listFormat.text(listStepText)
 	in := history.Literal(`[["append","x",1],["r","y",null]]`)
-	results := []*history.Literal{nil, &in}
+	const start = "txn append 1 to x, read y"
+	results := map[*history.Literal]string{nil: " (no answer)", &in: " = []"}
 	var elems []history.Value
 	for i := range int64(maxShown + 3) {
-		results = append(results, new(`[["append","x",1],["r","y",`+history.Array(elems...).Literal()+`]]`))
+		results[new(`[["append","x",1],["r","y",`+history.Array(elems...).Literal()+`]]`)] = " = " + label(ListOf(elems...))
 		elems = append(elems, history.Int(i))
 	}
-	for _, out := range results {
-		if got := recordedListText(in, out); got != want(in, out) {
-			t.Errorf("got %s; want %s", got, want(in, out))
+	for out, want := range results {
+		if got := text(in, out); got != start+want {
+			t.Errorf("got %s; want %s", got, start+want)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package models
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -11,44 +10,10 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// Micro is one step of a transaction.
-type Micro struct {
-	Write      bool
-	Key, Value history.Value // Value of a read: what it saw, in an output
-}
-
-// Txn is the input or the output of multi-register.
-func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }
-
-// MultiRegister is a set of registers, read and written by transactions: all
-// steps of one, in order, are a single atomic step. A read sees what the same
-// transaction wrote before it. initial is an object or map of values by key;
-// other keys hold null. Any other initial value is that of all keys. The state holds
-// the keys that differ from that.
-func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micro]] {
-	return txns{initials: initialsOf(initial)}.model("multi-register", traits.Register)
-}
-
-func (t txns) model(name string, family traits.Family) spec.Model[Map, List[Micro], List[Micro]] {
-	return spec.Model[Map, List[Micro], List[Micro]]{
-		Name: name, Family: family,
-		Init:     func() Map { return Map{} },
-		Apply:    t.apply,
-		ReadOnly: txnReadOnly,
-		Cells:    t.cells(),
-		Text:     t.text,
-		Describe: t.describe,
-
-		Refusable: func(in List[Micro], out *List[Micro]) bool {
-			return out != nil && slices.ContainsFunc(in.Slice(), func(m Micro) bool { return !m.Write })
-		},
-		Why: t.why,
-	}.Sealed()
-}
-
+// txns reads and changes a set of registers. Its state is a Map of the keys that differ from their initial values.
 type txns struct {
 	initials
-	adding *addingTxns // nil for registers
+	zero history.Value // what a key holds in place of null; Absent for a plain register
 }
 
 // initials is what the keys of a transactional model hold at first.
@@ -72,7 +37,7 @@ func initialsOf(v history.Value) initials {
 	return initials{all: v}
 }
 
-// initialValue is initialUnder in constant time.
+// initialValue is initialUnderLabel in constant time.
 func (i initials) initialValue(key history.Value) history.Value {
 	return cmp.Or(i.all, i.listedValue(key), history.Null)
 }
@@ -91,6 +56,12 @@ func (i initials) listedValue(key history.Value) history.Value {
 	return v
 }
 
+// first returns what a key holds at the start. Without an initial value, that is null for a register, and zero for a
+// set or a counter.
+func (t txns) first(key history.Value) history.Value {
+	return replaceNull(t.initialValue(key), cmp.Or(t.zero, history.Null))
+}
+
 func (t txns) get(s Map, key history.Value) history.Value {
 	if v := s.Get(key); v != history.Absent {
 		return v
@@ -104,54 +75,6 @@ func (t txns) put(s Map, key, v history.Value) Map {
 		return s.remove(key)
 	}
 	return s.put(key, v)
-}
-
-func (t txns) apply(s Map, in List[Micro]) (next Map, out List[Micro], ok bool) {
-	for _, m := range in.Slice() {
-		if m.Write && t.adding != nil {
-			s = t.put(s, m.Key, t.adding.add(t.get(s, m.Key), m.Value))
-		} else if m.Write {
-			s = t.put(s, m.Key, m.Value)
-		} else {
-			m.Value = t.get(s, m.Key)
-		}
-		out = out.push(m)
-	}
-	return s, out, true
-}
-
-// txnReadOnly holds where nothing is written but what the transaction itself
-// had read there before.
-func txnReadOnly(in List[Micro], out *List[Micro]) bool {
-	steps, ok := txns{}.cells().Steps(nil, in, out)
-	return ok && restores(steps)
-}
-
-func (t txns) text(in List[Micro], out *List[Micro]) string {
-	return txnText(cmp.Or(out, &in).Slice(), out != nil, func(m Micro) (words string, reads bool) {
-		switch {
-		case m.Write && t.adding != nil:
-			return "add " + m.Value.Label() + " to " + m.Key.Label(), false
-		case m.Write:
-			return "write " + m.Key.Label() + " " + m.Value.Label(), false
-		case out != nil:
-			return "read " + m.Key.Label() + " = " + m.Value.Label(), true
-		}
-		return "read " + m.Key.Label(), true
-	})
-}
-
-// txnText writes the steps of a transaction: those of out, if there is one.
-func txnText[T any](steps []T, isAnswered bool, step func(T) (words string, reads bool)) string {
-	var all []string
-	end := ""
-	for _, s := range steps {
-		words, reads := step(s)
-		if all = append(all, words); reads && !isAnswered {
-			end = " (no answer)"
-		}
-	}
-	return "txn " + strings.Join(all, ", ") + end
 }
 
 func (t txns) describe(s Map) string {
@@ -196,9 +119,7 @@ func txnEntry(name, doc string, ties ...traits.Tie) Entry {
 	ops := tableFormat.operationTable(", a scan with " + rowsDoc + ", and false for a delete that found no row")
 	of := func(h *history.Raw) Entry {
 		return entry(e, ops, func(initial history.Value) (spec.Model[Map, history.Literal, history.Literal], error) {
-			m, err := tableModel(h, initial)
-			m.Name = name
-			return m, err
+			return tableModel(name, h, initial)
 		})
 	}
 	all := of(nil)

@@ -130,10 +130,6 @@ var likeMutex = traits.Inference{Ties: []traits.Tie{{YieldsTo: "mutex", If: hold
 // holdersRelease reports whether each client acquires and releases each lock in turn,
 // and stops at a timeout. No lock is then taken twice or released by another.
 func holdersRelease(h *history.Raw) bool {
-	type hold struct {
-		client history.Value
-		key    string
-	}
 	type state struct {
 		held, stopped bool
 		since         int64
@@ -146,14 +142,14 @@ func holdersRelease(h *history.Raw) bool {
 			statesSuccess[h.F(i)] = !decode.MayBeRefusal(out, false)
 		}
 	}
-	states := map[hold]state{}
+	states := map[lockParty]state{}
 	for i := range h.Len() {
 		f := opname.Squeeze(h.F(i))
 		refused := history.ResultOf(h.Out(i)) == history.ResultRefused || h.Out(i) == history.Null && statesSuccess[h.F(i)]
 		if h.Outcome(i) == history.Fail || refused && !releases(f) {
 			continue
 		}
-		who := hold{h.ClientOf(h.Process(i)), h.Key(i)}
+		who := lockParty{key: h.Key(i), who: h.ClientOf(h.Process(i))}
 		s, known := states[who]
 		if !decode.IsNil(h.In(i)) { // an owner, or permits
 			return false

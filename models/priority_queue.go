@@ -148,8 +148,5 @@ func priorityQueueWith(name string, least bool) Entry {
 	if !least {
 		e.options = append(e.options, wordOption("min", func(name string) Entry { return priorityQueueWith(name, true) }))
 	}
-	return entry(e, ops, func(initial history.Value) (m spec.Model[Tree[Pile], PriorityIn, history.Value], err error) {
-		elems, err := containerElements(initial)
-		return model(elems...), err
-	})
+	return entry(e, ops, startingWith(model))
 }

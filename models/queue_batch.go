@@ -28,10 +28,7 @@ func batchingEntry[S, T any](
 ) Entry {
 	// A broker may answer an enqueue with an id for the message. The model does not check that output, so drop it.
 	e.prepare = decode.IgnoreMessageIDs("enqueue")
-	result := entry(e, queueOps(), func(initial history.Value) (queueModel[S], error) {
-		elems, err := containerElements(initial)
-		return plain(elems...), err
-	})
+	result := entry(e, queueOps(), startingWith(plain))
 	bindPlain := result.Bind
 	result.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
 		batches := decode.FindBatches(h, o.decoding())

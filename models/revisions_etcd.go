@@ -20,7 +20,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 )
 
 // etcdRevisions returns the description. It applies only to a store that starts without keys and leases; for any
@@ -52,32 +51,14 @@ var etcdFields = map[string]spec.Field{
 	"version":         spec.FieldVersion,
 }
 
-// etcdResult is the fields of an object in a result, parsed once for several lookups.
-type etcdResult []history.Member
-
-func newEtcdResult(v history.Value) etcdResult {
-	ms, _ := v.Members()
-	return ms
-}
-
-// get returns the field with the given name, or Absent.
-func (r etcdResult) get(name string) history.Value {
-	for _, m := range r {
-		if s, _ := m.Key.Str(); s == name && m.Key.Kind() == history.KindString {
-			return m.Value
-		}
-	}
-	return history.Absent
-}
-
 // etcdCases returns the cases of a request, or nil if it cannot be described. A request that is no transaction has its
 // one operation in in.Then.
 func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
-	var result etcdResult
+	result := history.Absent
 	if out != nil {
-		result = newEtcdResult(*out)
+		result = *out
 	}
-	revision, known := result.get("revision").Int64()
+	revision, known := result.Get("revision").Int64()
 	switch lease := (leaseKey{in.Lease}); {
 	case !isWellFormedEtcd(in):
 		return nil
@@ -100,7 +81,7 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 		cases = etcdTxnCases(in, result)
 	default:
 		// a single operation, under no conditions
-		cases = etcdBranch(nil, in.Then, []etcdResult{result})
+		cases = etcdBranch(nil, in.Then, []history.Value{result})
 	}
 	if known && revision != -1 && revision != 0 { // these stand for a revision that is not known
 		for i, c := range cases {
@@ -123,11 +104,9 @@ func isWellFormedEtcd(in EtcdIn) bool {
 
 // etcdTxnCases returns the cases of a transaction: the branch "then" if all comparisons hold, and the branch "else"
 // once for each comparison that may be the one that failed. The result may rule out either branch.
-func etcdTxnCases(in EtcdIn, result etcdResult) (cases []spec.Case) {
-	var results []etcdResult
-	list, _ := result.get("results").Elems()
-	results = algo.Map(list, newEtcdResult)
-	succeeded := result.get("succeeded")
+func etcdTxnCases(in EtcdIn, result history.Value) (cases []spec.Case) {
+	results, _ := result.Get("results").Elems()
+	succeeded := result.Get("succeeded")
 	var all []spec.Cond
 	for _, c := range in.Compare.Slice() {
 		holds, fails := etcdConds(c)
@@ -177,11 +156,11 @@ func etcdConds(c EtcdCompare) (holds, fails []spec.Cond) {
 
 // etcdBranch returns the cases of a list of operations that run under the conditions conds. results has the result of
 // each operation, as far as they are known. The list takes a revision if it puts a key, or deletes one that exists.
-func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []etcdResult) (cases []spec.Case) {
+func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []history.Value) (cases []spec.Case) {
 	c := spec.Case{If: conds}
 	for i, op := range ops.Slice() {
 		key, _ := op.Key.Str()
-		var result etcdResult
+		var result history.Value
 		// changed reports whether the earlier write w may affect op: it has the same key, or op reads a range of
 		// keys.
 		changed := func(w spec.Change) bool { return w.Key == key || op.F == "range" && op.End != history.String("") }
@@ -202,7 +181,7 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []etcdResult) (case
 			c.Adds = 1
 			c.Changes = append(c.Changes, w)
 		case "delete":
-			n, known := result.get("deleted").Int64()
+			n, known := result.Get("deleted").Int64()
 			if known {
 				c.If = append(c.If, keyExists(key, n))
 				c.Adds = max(c.Adds, min(n, 1))
@@ -230,7 +209,7 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []etcdResult) (case
 }
 
 // etcdListed adds to c what the result of the range op shows: the keys that it returned, and that there are no others.
-func etcdListed(c *spec.Case, op EtcdOp, result etcdResult) {
+func etcdListed(c *spec.Case, op EtcdOp, result history.Value) {
 	from, _ := op.Key.Str()
 	to, _ := op.End.Str()
 	// In etcd, the end "" asks for the one key from, and "\x00" for all keys from it on. In a Span, "" is no end.
@@ -240,17 +219,16 @@ func etcdListed(c *spec.Case, op EtcdOp, result etcdResult) {
 	case "\x00":
 		to = ""
 	}
-	if n, ok := result.get("count").Int64(); ok {
+	if n, ok := result.Get("count").Int64(); ok {
 		c.Spans = append(c.Spans, spec.Span{From: from, To: to, Count: n})
 	}
-	kvs, ok := result.get("kvs").Elems()
+	kvs, ok := result.Get("kvs").Elems()
 	if !ok || op.CountOnly {
 		return
 	}
 	key := from
-	for _, v := range kvs {
-		kv := newEtcdResult(v)
-		if name, ok := kv.get("key").Str(); ok {
+	for _, kv := range kvs {
+		if name, ok := kv.Get("key").Str(); ok {
 			key = name
 		} else if op.End != history.String("") {
 			return
@@ -267,15 +245,15 @@ func etcdListed(c *spec.Case, op EtcdOp, result etcdResult) {
 
 // etcdFound appends the conditions that follow from kv, one entry in the result of a range. keysOnly says that the
 // range asked for no values.
-func etcdFound(conds []spec.Cond, key any, kv etcdResult, keysOnly bool) []spec.Cond {
+func etcdFound(conds []spec.Cond, key any, kv history.Value, keysOnly bool) []spec.Cond {
 	conds = append(conds, keyExists(key, 1))
 	for _, name := range []string{"mod_revision", "create_revision", "version"} {
-		if n, ok := kv.get(name).Int64(); ok && n != 0 {
+		if n, ok := kv.Get(name).Int64(); ok && n != 0 {
 			conds = append(conds, spec.Cond{Key: key, Field: etcdFields[name], N: n})
 		}
 	}
 	// The model lets a history record only some parts of an array or object, so those need not equal the value.
-	v := kv.get("value")
+	v := kv.Get("value")
 	if !keysOnly && v != history.Absent && v.Kind() != history.KindArray && v.Kind() != history.KindObject {
 		conds = append(conds, valueIs(key, v))
 	}

@@ -68,8 +68,5 @@ func stackEntry() Entry {
 			Family: traits.Container, FromBack: []string{"pop", "peek"},
 			Inference: traits.Inference{Rival: "queue"}, // which has push and pop in some languages
 		},
-	}, ops, func(initial history.Value) (m spec.Model[List[history.Value], StackIn, history.Value], err error) {
-		elems, err := containerElements(initial)
-		return Stack(elems...), err
-	})
+	}, ops, startingWith(Stack))
 }

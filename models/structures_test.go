@@ -327,16 +327,14 @@ func TestTypedUse(t *testing.T) {
 		typedOp(0, DequeIn{F: "pop-back"}, x, 8, 9), typedOp(0, DequeIn{F: "pop-front"}, me, 10, 11))
 	check(t, UnorderedQueue(one, me), typedOp(0, Dequeue(), me, 0, 1), typedOp(0, QueueIn{F: "peek"}, one, 2, 3))
 	check(t, Bank(none), typedOp(0, Transfer(me, x, one), BankOut{Moved: history.Bool(true)}, 0, 1), typedOp(0, BankIn{F: "read"}, Balances(history.Member{Key: me, Value: history.Int(-1)}, history.Member{Key: x, Value: one}), 2, 3))
-	check(t, ListAppend(none), typedOp(0, ListOf(ListStep{Append: true, Key: x, Elem: one}, ListStep{Key: x}), ListOf(ListStep{Append: true, Key: x, Elem: one}, SawList(x, one)), 0, 1))
 	check(t, VersionedKV(none), typedOp(0, PutVersion(x, history.Int(0)), Versioned{Answer: one}, 0, 1), typedOp(0, PutVersion(x, history.Int(0)), Versioned{Answer: versionError}, 2, 3),
 		typedOp(0, VersionedIn{F: "get"}, Versioned{Value: x, Version: one}, 4, 5))
 	check(t, VersionedKV(none), typedOp(0, PutVersion(x, one), Versioned{Answer: noKey}, 0, 1))
 	created := EtcdCompare{Key: x, Target: "create_revision", Op: "=", Value: history.Int(0)}
 	check(t, Etcd(1), typedOp(0, EtcdTxn([]EtcdCompare{created}, []EtcdOp{EtcdPut("x", one, none)}, nil), value(t, `{"succeeded":true,"revision":2}`), 0, 1),
 		typedOp(0, EtcdIn{F: EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}.F, Then: ListOf(EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}), Revision: 2}, value(t, `{"count":1,"revision":2}`), 2, 3), typedOp(0, EtcdDo(EtcdOp{F: "delete", Key: history.String("x")}), value(t, `{"revision":3}`), 4, 5),
-		typedOp(0, etcdLease(true, one), value(t, `{"revision":3}`), 6, 7), typedOp(0, etcdLease(false, one), value(t, `{"revision":3}`), 8, 9),
+		typedOp(0, EtcdIn{F: "lease-grant", Lease: one}, value(t, `{"revision":3}`), 6, 7), typedOp(0, EtcdIn{F: "lease-revoke", Lease: one}, value(t, `{"revision":3}`), 8, 9),
 		typedOp(0, EtcdIn{F: "compact", Revision: 2}, value(t, `{}`), 10, 11), typedOp(0, EtcdIn{F: "defragment"}, value(t, `{}`), 12, 13))
-	check(t, MultiRegister(none), typedOp(0, Txn(Micro{Write: true, Key: x, Value: one}, Micro{Key: x}), Txn(Micro{Write: true, Key: x, Value: one}, Micro{Key: x, Value: one}), 0, 1))
 }
 
 func check[S, In, Out any](t *testing.T, m spec.Model[S, In, Out], ops ...history.Op[In, Out]) {

@@ -3,6 +3,7 @@ package models
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -43,6 +44,11 @@ func listed(open string, n int, elems iter.Seq[string], sep, shut string) string
 		words = append(words, e)
 	}
 	return open + strings.Join(words, sep) + shut
+}
+
+// joined is listed for words that are at hand, without brackets.
+func joined(words []string, sep string) string {
+	return listed("", len(words), slices.Values(words), sep, "")
 }
 
 // noSuch stops a step that was handed another model's input; spec turns the

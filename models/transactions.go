@@ -7,8 +7,7 @@ package models
 //
 // Transactions stay JSON text (history.Literal) after decoding, since turning a million different ones into values
 // takes longer than checking them. So decoding only validates the text. It is parsed into spec.CellSteps, a read or an
-// update of one key, when the engine's transaction checker asks for them, and into a model's own types only if a search
-// needs them (asRecorded).
+// update of one key, when the engine's transaction checker asks for them, or a search takes a step (txnModel).
 //
 // Several functions are shortcuts that compare bytes. They rely on literals being canonical JSON, without spaces.
 
@@ -457,39 +456,76 @@ func keepUpdates(steps []spec.CellStep) (n int) {
 	return n
 }
 
-// asRecorded adapts m, a transactional model whose inputs and outputs are lists of steps of the type T, to inputs and
-// outputs that are recorded text in the format d. step converts one parsed step to a T; filled says that a read has its
-// result.
-func asRecorded[S any, T comparable](
-	d *txnFormat, m spec.Model[S, List[T], List[T]], step func(s spec.CellStep, filled bool) T,
-) spec.Model[S, history.Literal, history.Literal] {
+// stepsOf parses the output of a transaction, or its input if it has no output.
+func (d *txnFormat) stepsOf(in history.Literal, out *history.Literal) []spec.CellStep {
+	return d.parse(nil, *cmp.Or(out, &in), out != nil)
+}
+
+// text returns the Text of a model that writes each step with stepText. Proofs hold a digest of these texts.
+func (d *txnFormat) text(stepText func(s *spec.CellStep, answered bool) string) func(history.Literal, *history.Literal) string {
+	return func(in history.Literal, out *history.Literal) string {
+		var all []string
+		end := ""
+		steps := d.stepsOf(in, out)
+		for i := range steps {
+			all = append(all, stepText(&steps[i], out != nil))
+			if out == nil && !steps[i].Kind.Updates() {
+				end = " (no answer)"
+			}
+		}
+		return "txn " + strings.Join(all, ", ") + end
+	}
+}
+
+// A txnStore says what the steps of transactions do to a state of the type S. The zero state is the initial one.
+type txnStore[S any] interface {
+	// first returns what a key holds at the start.
+	first(key history.Value) history.Value
+	update(s S, step *spec.CellStep) S
+	// fits reports whether a read or a scan has the right result.
+	fits(s S, step *spec.CellStep) bool
+	// why says why the last of the steps done, which the transaction in ran in the state s, has a wrong result.
+	why(s S, in history.Literal, done []spec.CellStep) string
+	describe(s S) string
+}
+
+// txnModel returns the model of a store whose transactions are recorded in the format d. The steps of one, in order,
+// are a single atomic step, so a read sees what the same transaction wrote before it. The caller sets Text.
+func txnModel[S any](name string, d *txnFormat, store txnStore[S]) spec.Model[S, history.Literal, history.Literal] {
 	type text = history.Literal
-	// typed parses a transaction, or passes on nil. filled is false for an input, and true for an output.
-	typed := func(txn *text, filled bool) *List[T] {
-		if txn == nil {
-			return nil
+	// run performs a transaction up to its first step with a wrong result, and returns the steps up to that one. They
+	// are nil if all results are right.
+	run := func(s S, in text, out *text) (reached S, upToWrong []spec.CellStep) {
+		steps := d.stepsOf(in, out)
+		for i := range steps {
+			if step := &steps[i]; step.Kind.Updates() {
+				s = store.update(s, step)
+			} else if out != nil && !store.fits(s, step) {
+				return s, steps[:i+1]
+			}
 		}
-		var list List[T]
-		for _, s := range d.parse(nil, *txn, filled) {
-			list = list.push(step(s, filled))
-		}
-		return &list
+		return s, nil
 	}
 	return spec.Model[S, text, text]{
-		Name: m.Name, Init: m.Init, Describe: m.Describe, ReadOnly: d.readOnly,
+		Name: name, Describe: store.describe, ReadOnly: d.readOnly,
+		Init: func() (initial S) { return initial },
 		Step: func(s S, in text, out *text) (S, bool) {
-			next, want, ok := m.Apply(s, *typed(&in, false))
-			return next, ok && (out == nil || want == *typed(out, true))
+			next, upToWrong := run(s, in, out)
+			return next, upToWrong == nil
 		},
-		Text: func(in text, out *text) string { return m.Text(*typed(&in, false), typed(out, true)) },
-		Why:  func(s S, in text, out *text) string { return m.Why(s, *typed(&in, false), typed(out, true)) },
+		Why: func(s S, in text, out *text) string {
+			if reached, upToWrong := run(s, in, out); upToWrong != nil {
+				return store.why(reached, in, upToWrong)
+			}
+			return ""
+		},
 		Refusable: func(in text, out *text) bool {
 			reads, _ := d.checkInput(in)
 			return reads && out != nil
 		},
 		Cells: &spec.Cells[text, text]{
 			Transactions: true,
-			Initial:      m.Cells.Initial,
+			Initial:      func(_ string, key history.Value) history.Value { return store.first(key) },
 			Steps: func(steps []spec.CellStep, in text, out *text) ([]spec.CellStep, bool) {
 				before := len(steps)
 				steps = d.parse(steps, *cmp.Or(out, &in), out != nil)

@@ -13,7 +13,6 @@ package models
 // sorted keys that the scan covered, and Matches reports whether it would return a key with a given value.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -35,18 +34,18 @@ type table struct {
 	keys func() []history.Value
 }
 
-// tableModel returns the model MultiRegister, extended to a table, for the recorded transactions of h. What only scans
+// tableModel returns a model of registers, extended to a table, for the recorded transactions of h. What only scans
 // need is computed at its first use.
 func tableModel(
-	h *history.Raw, initial history.Value,
+	name string, h *history.Raw, initial history.Value,
 ) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 	t := &table{txns: txns{initials: initialsOf(initial)}}
 	format := *tableFormat
 	_, _, hasFalse := findRowSteps(h)
 	// In a run or a probe, an adapter answers whether a delete found its row.
 	format.deletesCount = hasFalse || strings.HasPrefix(h.Header.Source, "pinyon ")
-	// asRecorded adapts the typed model to JSON text, and toMicro converts one step to that model's type.
-	m = asRecorded(&format, MultiRegister(initial), toMicro)
+	m = txnModel(name, &format, t)
+	m.Text = tableFormat.text((*spec.CellStep).Text)
 	names := sync.OnceValue(func() tableNames { return namesOf(h) })
 	if t.all != history.Absent && jsonContains(h, `"scan"`) && names().scans {
 		return m, errors.New("scans need to know which keys exist at first; give an object of values by key")
@@ -73,23 +72,7 @@ func tableModel(
 		algo.SortFunc(keys, spec.KeyOrder)
 		return slices.Compact(keys)
 	})
-	m.Text = tableText
-	m.Step = func(s Map, in history.Literal, out *history.Literal) (Map, bool) {
-		next, wrong, _ := t.run(s, in, out)
-		return next, wrong == nil
-	}
-	plainWhy := m.Why
-	isScanOrDelete := func(s spec.CellStep) bool { return s.Kind == spec.CellScan || s.Form == spec.DeleteForm }
-	m.Why = func(s Map, in history.Literal, out *history.Literal) string {
-		switch reached, wrong, key := t.run(s, in, out); {
-		case wrong == nil:
-			return ""
-		case slices.ContainsFunc(tableFormat.parse(nil, in, false), isScanOrDelete):
-			return t.whyNot(reached, wrong, key)
-		}
-		return plainWhy(s, in, out)
-	}
-	return m.Sealed(), nil
+	return m, nil
 }
 
 // jsonContains reports whether the JSON of some input or output in h contains text. It is a cheap test before parsing.
@@ -150,9 +133,7 @@ func namesOf(h *history.Raw) tableNames {
 // else the first reading whose type the history's keys have.
 func (n tableNames) meant(name history.Value) []history.Value {
 	all := meanings(name)
-	if named := slices.DeleteFunc(slices.Clone(all), func(key history.Value) bool {
-		return !n.keys[key]
-	}); len(named) > 0 {
+	if named := algo.Filter(all, func(key history.Value) bool { return n.keys[key] }); len(named) > 0 {
 		return named
 	}
 	if i := slices.IndexFunc(all, func(key history.Value) bool { return n.kinds[key.Kind()] }); i >= 0 {
@@ -163,27 +144,31 @@ func (n tableNames) meant(name history.Value) []history.Value {
 
 // run performs a transaction in the state s, up to its first step with a wrong result. wrong is that step, or nil if
 // there is none. key is the key at which it is wrong, or Absent for a scan whose rows are wrong in any state.
-func (t *table) run(
-	s Map, in history.Literal, out *history.Literal,
-) (next Map, wrong *spec.CellStep, key history.Value) {
-	steps := tableFormat.parse(nil, *cmp.Or(out, &in), out != nil)
-	for i := range steps {
-		switch step := &steps[i]; {
-		case step.Kind == spec.CellWrite:
-			s = t.put(s, step.Key, step.Value)
-		case out == nil:
-		case step.Kind == spec.CellScan:
-			if key, ok := t.scan(s, step); !ok {
-				return s, step, key
-			}
-		case step.Value != t.get(s, step.Key):
-			return s, step, step.Key
-		}
+func (t *table) update(s Map, write *spec.CellStep) Map { return t.put(s, write.Key, write.Value) }
+
+func (t *table) fits(s Map, step *spec.CellStep) bool {
+	if step.Kind == spec.CellScan {
+		_, ok := t.scan(s, step)
+		return ok
 	}
-	return s, nil, history.Absent
+	return step.Value == t.get(s, step.Key)
 }
 
-// scan reports whether a scan returns its recorded rows in the state s. If not, wrong is a key as for run.
+func (t *table) why(s Map, in history.Literal, done []spec.CellStep) string {
+	asked := tableFormat.parse(nil, in, false)
+	isScanOrDelete := func(s spec.CellStep) bool { return s.Kind == spec.CellScan || s.Form == spec.DeleteForm }
+	sameKind := func(a, b spec.CellStep) bool { return a.Kind == b.Kind }
+	switch {
+	case slices.ContainsFunc(asked, isScanOrDelete):
+		return t.whyNot(s, &done[len(done)-1])
+	case !slices.EqualFunc(asked[:len(done)], done, sameKind):
+		return "" // an update found no row, and counts as a read that the client did not make
+	}
+	return t.txns.why(s, in, done)
+}
+
+// scan reports whether a scan returns its recorded rows in the state s. If not, wrong is the key at which they
+// are wrong, or Absent for rows that are wrong in any state.
 func (t *table) scan(s Map, step *spec.CellStep) (wrong history.Value, ok bool) {
 	if step.Range.Fault(step.Rows) != "" {
 		return history.Absent, false
@@ -205,12 +190,14 @@ func (t *table) scan(s Map, step *spec.CellStep) (wrong history.Value, ok bool) 
 	return history.Absent, true
 }
 
-// whyNot words the refusal of a transaction. Its arguments are the results of run.
-func (t *table) whyNot(s Map, wrong *spec.CellStep, key history.Value) string {
+// whyNot words the refusal of a transaction. Its step wrong has a wrong result in the state s.
+func (t *table) whyNot(s Map, wrong *spec.CellStep) string {
 	what := "its read"
+	key := wrong.Key
 	switch {
 	case wrong.Kind == spec.CellScan:
 		what = "its scan of " + wrong.Range.String()
+		key, _ = t.scan(s, wrong)
 	case wrong.Form == spec.DeleteForm:
 		what = "its delete"
 	}
@@ -222,17 +209,4 @@ func (t *table) whyNot(s Map, wrong *spec.CellStep, key history.Value) string {
 	default:
 		return fmt.Sprintf("%s would have found %s under key %s", what, v.Label(), key.Label())
 	}
-}
-
-// tableText writes a transaction for people, step by step.
-func tableText(in history.Literal, out *history.Literal) string {
-	var all []string
-	end := ""
-	for _, s := range tableFormat.parse(nil, *cmp.Or(out, &in), out != nil) {
-		all = append(all, s.Text(out != nil))
-		if out == nil && !s.Kind.Updates() {
-			end = " (no answer)"
-		}
-	}
-	return "txn " + strings.Join(all, ", ") + end
 }

@@ -17,8 +17,8 @@ import (
 
 // addingTxns is how one of the two models differs from multi-register.
 type addingTxns struct {
-	format *txnFormat    // how its steps are recorded
-	zero   history.Value // what a key holds before any addition
+	txns              // its zero is what a key holds before any addition
+	format *txnFormat // how its steps are recorded
 	// add returns what a key that holds to holds once v has been added.
 	add func(to, v history.Value) history.Value
 	// initial validates the initial value of one key, and returns it in the form that states use.
@@ -35,7 +35,7 @@ func sortedSet(elems []history.Value) history.Value {
 func txnSetEntry() Entry {
 	sets := addingTxns{
 		format: setFormat,
-		zero:   history.Array(),
+		txns:   txns{zero: history.Array()},
 		add: func(set, v history.Value) history.Value {
 			elems, _ := set.Elems()
 			return sortedSet(append(elems, v))
@@ -52,7 +52,7 @@ func txnSetEntry() Entry {
 func txnCounterEntry() Entry {
 	counters := addingTxns{
 		format: counterFormat,
-		zero:   history.Int(0),
+		txns:   txns{zero: history.Int(0)},
 		add: func(count, amount history.Value) history.Value {
 			sum, _ := decode.Sum(count, amount)
 			return sum
@@ -83,29 +83,38 @@ func (a addingTxns) entry(name string, family traits.Family, doc, valuesDoc, res
 		if !ok {
 			return m, fmt.Errorf("want %s, got %s", want, decode.Brief(initial))
 		}
-		// The model on typed steps, whose writes use a.add.
-		typed := txns{initials: first, adding: &a}.model(name, family)
-		return asRecorded(a.format, typed, toMicro), nil // a model over the recorded text
+		store := a
+		store.initials = first
+		m = txnModel(name, a.format, store)
+		m.Text = a.format.text(addingStepText)
+		return m, nil
 	}
 	// The one operation, txn, may also be recorded under the name of an update, such as "add".
 	return entry(e, a.format.operationTable(resultDoc, a.format.updateVerbs...), newModel)
 }
 
-// first returns what a key holds at the start. Without an initial value, that is null for a register, and zero for a
-// set or a counter.
-func (t txns) first(key history.Value) history.Value {
-	v := t.initialValue(key)
-	if v == history.Null && t.adding != nil {
-		return t.adding.zero
+// resultOf returns the result of a read in the form that states use.
+func resultOf(read *spec.CellStep) history.Value {
+	if read.Kind == spec.CellReadSet {
+		return history.Array(read.List...)
 	}
-	return v
+	return read.Value
 }
 
-// toMicro converts a parsed step to a Micro, which is a step in the typed model: a read or an update of one key. filled
-// says that a read has its result.
-func toMicro(s spec.CellStep, filled bool) Micro {
-	if filled && s.Kind == spec.CellReadSet {
-		s.Value = history.Array(s.List...)
+func (a addingTxns) update(s Map, step *spec.CellStep) Map {
+	return a.put(s, step.Key, a.add(a.get(s, step.Key), step.Value))
+}
+
+func (a addingTxns) fits(s Map, read *spec.CellStep) bool {
+	return resultOf(read) == a.get(s, read.Key)
+}
+
+func addingStepText(s *spec.CellStep, answered bool) string {
+	switch {
+	case s.Kind.Updates():
+		return "add " + s.Value.Label() + " to " + s.Key.Label()
+	case answered:
+		return "read " + s.Key.Label() + " = " + resultOf(s).Label()
 	}
-	return Micro{Write: s.Kind.Updates(), Key: s.Key, Value: s.Value}
+	return "read " + s.Key.Label()
 }

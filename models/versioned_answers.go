@@ -85,9 +85,7 @@ func impossibleVersions(h *history.Raw, consecutive bool) func(i int) bool {
 		if !isSuccessStatus(out) {
 			return false
 		}
-		pair, _ := putVersionShape.Read(h.In(i))
-		_, replaced := decode.Pair(pair)
-		step, _ := decode.Difference(out, replaced).Int64()
+		step, _ := decode.Difference(out, replacedVersion(h.In(i))).Int64()
 		repeats := seen[[2]string{h.Key(i), out.Text()}]
 		seen[[2]string{h.Key(i), out.Text()}] = true
 		return step <= 0 || consecutive && step != 1 || repeats
@@ -107,9 +105,7 @@ func refusalsAmongVersions(h *history.Raw, puts []int, versions versionSet, cons
 	}
 	for _, i := range puts {
 		out := decode.Unquoted(h.Out(i))
-		pair, _ := putVersionShape.Read(h.In(i))
-		_, replaced := decode.Pair(pair)
-		step, _ := decode.Difference(out, replaced).Int64()
+		step, _ := decode.Difference(out, replacedVersion(h.In(i))).Int64()
 		repeats := returned[keyOutput{h.Key(i), h.Out(i)}] > 1
 		switch {
 		case step == 1, step > 1 && !consecutive && versions.has(out) && !repeats:

@@ -87,10 +87,8 @@ func (s gappedKey) String() string {
 	case s.unknown:
 		others := listed("", s.ruledOut.Len(), keyLabels(s.ruledOut), ", ", "")
 		return s.Value.Label() + " at a version above " + s.Version.Label() + " other than " + others
-	case s.Versioned == Versioned{}:
-		return "absent"
 	}
-	return s.Value.Label() + " at version " + s.Version.Label()
+	return describeVersioned(s.Versioned)
 }
 
 // gappedWhy says why an operation was refused. out is never nil, since an operation without a known result is

@@ -47,13 +47,8 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 		ReadOnly: func(in VersionedIn, out *Versioned) bool {
 			return in.F == "get" || out != nil && (out.Answer == versionError || out.Answer == noKey)
 		},
-		Text: versionedText,
-		Describe: func(s Versioned) string {
-			if s == (Versioned{}) {
-				return "absent"
-			}
-			return s.Value.Label() + " at version " + s.Version.Label()
-		},
+		Text:     versionedText,
+		Describe: describeVersioned,
 
 		Refusable: func(in VersionedIn, out *Versioned) bool {
 			// A delete that names no version may succeed in every state, even if the key is absent.
@@ -101,12 +96,23 @@ func versionedDelete(s Versioned, matches bool, out *Versioned) (next Versioned,
 	return s, !matches || absent
 }
 
-// consecutiveWhy is versionedWhy, except for a put that found the version it named, and returned a wrong new one.
+// describeVersioned writes a state, which is one key's value and version, or zero if the key is absent.
+func describeVersioned(s Versioned) string {
+	if s == (Versioned{}) {
+		return "absent"
+	}
+	return s.Value.Label() + " at version " + s.Version.Label()
+}
+
+// consecutiveWhy says what the key holds, except for a put that found the version it named, and returned a wrong new one.
 func consecutiveWhy(s Versioned, in VersionedIn, out *Versioned) string {
 	if next, _ := versionedStep(s, in, nil); next != s && out != nil && decode.IsInt(out.Answer) {
 		return "the new version should be " + next.Version.Label()
 	}
-	return versionedWhy(s, in, out)
+	if s == (Versioned{}) {
+		return "the key is absent"
+	}
+	return "the key holds " + describeVersioned(s)
 }
 
 func versionedText(in VersionedIn, out *Versioned) string {
@@ -123,10 +129,8 @@ func versionedText(in VersionedIn, out *Versioned) string {
 		return "put " + in.Value.Label() + " over version " + in.Version.Label() + " = " + out.Answer.Label()
 	case out == nil:
 		return "get (no answer)"
-	case *out == Versioned{}:
-		return "get = absent"
 	}
-	return "get = " + out.Value.Label() + " at version " + out.Version.Label()
+	return "get = " + describeVersioned(*out)
 }
 
 // versionedShape is what a key holds. Its normal form is [value, version], or null for an absent key.
@@ -164,6 +168,13 @@ var expectedVersion = decode.Number.Where("a non-negative version", func(n histo
 var putVersionShape = decode.Parts(decode.Required("value", decode.Anything), decode.Required("version", expectedVersion)).
 	Called("[value, version] with a non-negative version")
 
+// replacedVersion returns the version that the input of a put names.
+func replacedVersion(in history.Value) history.Value {
+	pair, _ := putVersionShape.Read(in)
+	_, version := decode.Pair(pair)
+	return version
+}
+
 // versionedAnswer is the output of a put or a delete that does not return a version. Its normal form is true,
 // versionError or noKey. The answer "maybe" says nothing.
 var versionedAnswer = decode.OneOf(
@@ -194,9 +205,7 @@ func versionedOps(consecutive bool) []decode.Operation[VersionedIn, Versioned] {
 		Output: func(r decode.Recorded) (out Versioned, known bool, want string) {
 			out.Answer = r.Out
 			if r.Out == history.True && consecutive {
-				pair, _ := putVersionShape.Read(r.In)
-				_, replaced := decode.Pair(pair)
-				out.Answer, _ = decode.Sum(replaced, history.Int(1))
+				out.Answer, _ = decode.Sum(replacedVersion(r.In), history.Int(1))
 			}
 			return out, true, ""
 		},

@@ -11,6 +11,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/models/internal/decode"
 )
 
@@ -90,43 +91,16 @@ func setWhy(s Map, in SetIn, out *SetOut) string {
 	return elem.Label() + " is not in the set"
 }
 
-// wrongStep returns the first of the steps that a transaction should have returned, want, that differs from what it did
-// return. ok is false if there is none.
-func wrongStep[T comparable](want, got List[T]) (step T, ok bool) {
-	gots := got.Slice()
-	for i, step := range want.Slice() {
-		if i < len(gots) && gots[i] != step {
-			return step, true
-		}
-	}
-	return step, false
-}
-
-// why is for transactions on registers. A Micro is one read or write. t.apply performs a transaction, and returns
-// its steps with the correct results.
-func (t txns) why(s Map, in List[Micro], out *List[Micro]) string {
-	_, want, _ := t.apply(s, in)
-	if m, ok := wrongStep(want, *out); ok && !m.Write {
-		return "its read of " + m.Key.Label() + " should have returned " + m.Value.Label()
-	}
-	return ""
+// why is for transactions on registers, sets and counters. The last of the steps done is a read with a wrong result.
+func (t txns) why(s Map, _ history.Literal, done []spec.CellStep) string {
+	key := done[len(done)-1].Key
+	return "its read of " + key.Label() + " should have returned " + t.get(s, key).Label()
 }
 
 // why is for the transactions of list-append.
-func (l lists) why(s Tree[List[history.Value]], in List[ListStep], out *List[ListStep]) string {
-	_, want, _ := l.apply(s, in)
-	if m, ok := wrongStep(want, *out); ok && !m.Append {
-		return "its read of " + m.Key.Label() + " should have returned " + label(m.List)
-	}
-	return ""
-}
-
-// versionedWhy is for versioned-kv, whose state is one key's value and version, or zero if the key is absent.
-func versionedWhy(s Versioned, _ VersionedIn, _ *Versioned) string {
-	if s == (Versioned{}) {
-		return "the key is absent"
-	}
-	return "the key holds " + s.Value.Label() + " at version " + s.Version.Label()
+func (l lists) why(s listsByKey, _ history.Literal, done []spec.CellStep) string {
+	key := done[len(done)-1].Key
+	return "its read of " + key.Label() + " should have returned " + label(l.get(s, key))
 }
 
 // logWhy is for the log: an append returns its position, a get returns one entry, and a read returns all entries from

@@ -12,22 +12,20 @@ import (
 
 // The lists of a built-in model are compared, saved and replayed by their content.
 func TestRecordBuiltInModelWithLists(t *testing.T) {
-	type txn = models.List[models.ListStep]
 	test := func(t pinyon.TB) {
-		c, key := pinyon.Record(t, models.ListAppend(history.Absent)).Client(), history.Int(0)
+		c := pinyon.Record(t, models.Log()).Client()
 		var list []history.Value
 		for i := range int64(400) {
-			write := models.ListOf(models.ListStep{Append: true, Key: key, Elem: history.Int(i)})
-			if c.Do(write, returns(write)); i != 390 {
+			if c.Do(models.LogAppend(history.Int(i)), returns(models.LogOut{Value: history.Int(i)})); i != 390 {
 				list = append(list, history.Int(i))
 			}
-			c.Do(models.ListOf(models.ListStep{Key: key}), returns[txn](models.ListOf(models.SawList(key, list...))))
+			c.Do(models.LogIn{F: "read"}, returns(models.LogOut{List: models.ListOf(list...)}))
 		}
 	}
 	first := failureOf(t, test)
 	t.Setenv("PINYON_REPLAY", printed(t, first, "history"))
 	again := failureOf(t, test)
-	if want := "no read has the 390"; !strings.Contains(first, want) || !strings.Contains(again, want) {
+	if want := `"append 390 = 390" returned`; !strings.Contains(first, want) || !strings.Contains(again, want) {
 		t.Errorf("%s\nand then\n%s", first, again)
 	}
 }

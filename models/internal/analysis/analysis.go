@@ -32,13 +32,13 @@ type Analysis struct {
 	FromUnknown bool   // it can judge a history that began while the store was in use
 }
 
-// All returns every analysis. Three of them read operations as a sequential model does, and
+// All returns every analysis. Two of them read operations as a sequential model does, and
 // get that model's decoder as an argument.
-func All(txns TxnSteps, etcdTxn decode.Shape, data FileData) []Analysis {
+func All(txns TxnSteps, etcdTxn decode.Shape) []Analysis {
 	return []Analysis{
 		CounterBounds(), counterFinal(), totalQueue(), onceQueue(), setFinal(), setFull(), uniqueIDs(), longFork(txns),
 		stream(), watch(etcdTxn), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(), pageCache(),
-		closeToOpen(data),
+		closeToOpen(),
 	}
 }
 

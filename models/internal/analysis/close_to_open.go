@@ -81,7 +81,7 @@ type sharedFile struct {
 	dirtyFrom, dirtyTo []int64
 }
 
-func closeToOpen(data FileData) Analysis {
+func closeToOpen() Analysis {
 	return perKey(Analysis{
 		Name: "close-to-open",
 		Doc: "The bytes of a file (the key), as NFS promises them: a client that opens it sees the writes of all " +
@@ -92,7 +92,7 @@ func closeToOpen(data FileData) Analysis {
 		Traits: traits.Of{Inference: traits.Inference{Ties: []traits.Tie{
 			{Stage: traits.ByNames, YieldsTo: traits.AnyOther},
 		}}, Workload: traits.Workload{FollowsClients: true}},
-	}, fileOps(data), judgeSharedFile)
+	}, fileOps(), judgeSharedFile)
 }
 
 func judgeSharedFile(b *object[fileCall, fileResult]) {

@@ -12,12 +12,6 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// FileData is how the model extent reads the data of a write or a read.
-type FileData struct {
-	Shape decode.Shape
-	Bytes func(normal history.Value) string
-}
-
 // fileCall is the input of an operation.
 type fileCall struct {
 	f      string
@@ -40,22 +34,20 @@ func (c fileCall) isExceededBy(r fileResult) bool {
 	return r.written > int64(len(c.data)) || c.length > 0 && int64(len(r.data)) > c.length
 }
 
-func fileOps(data FileData) []decode.Operation[fileCall, fileResult] {
+func fileOps() []decode.Operation[fileCall, fileResult] {
 	// The limit keeps the end of a range from overflowing.
 	position := decode.Position.Where("a number from 0 to 2^62", func(n history.Value) bool {
 		return decode.Int64(n) <= 1<<62
 	})
-	write := decode.Arguments(decode.Required("offset", position), decode.Required("data", data.Shape))
+	write := decode.Arguments(decode.Required("offset", position), decode.Required("data", decode.Bytes))
 	read := decode.Arguments(decode.Required("offset", position), decode.Optional("length", decode.Position))
 	truncate := decode.Arguments(decode.Required("size", position))
-	errno := decode.Anything.Where("", func(v history.Value) bool { return decode.Errno(v) != "" })
 	flush := func(f string, aliases ...string) decode.Operation[fileCall, fileResult] {
 		return decode.Operation[fileCall, fileResult]{
 			OpDoc: decode.OpDoc{F: f, Aliases: aliases},
 			Takes: decode.Nothing, Input: decode.Always(fileCall{f: f}),
-			Returns: decode.OneOf(errno, decode.CallSucceeded.Means(history.True)).
-				Called(`nothing, or an error such as "EIO"`),
-			Output: decode.To(func(v history.Value) fileResult { return fileResult{failed: decode.Errno(v) != ""} }),
+			Returns: decode.SuccessOrErrno,
+			Output:  decode.To(func(v history.Value) fileResult { return fileResult{failed: decode.Errno(v) != ""} }),
 		}
 	}
 	return []decode.Operation[fileCall, fileResult]{{
@@ -63,10 +55,10 @@ func fileOps(data FileData) []decode.Operation[fileCall, fileResult] {
 		Takes: decode.Nothing, Input: decode.Always(fileCall{f: "open"}), Returns: decode.CallSucceeded,
 	}, {
 		OpDoc: decode.OpDoc{F: "write", Aliases: []string{"pwrite"}},
-		Takes: write.Noting("the data is " + data.Shape.Form()),
+		Takes: write.Noting("the data is " + decode.Bytes.Form()),
 		Input: decode.From(func(normal history.Value) fileCall {
 			args := write.Fields(normal)
-			return fileCall{f: "write", offset: decode.Int64(args[0]), data: data.Bytes(args[1])}
+			return fileCall{f: "write", offset: decode.Int64(args[0]), data: decode.BytesOf(args[1])}
 		}),
 		Returns: decode.OneOf(decode.Position, decode.Done).Called("nothing, or the number of bytes written"),
 		Output:  decode.To(func(n history.Value) fileResult { return fileResult{written: decode.Int64(n)} }),
@@ -80,9 +72,8 @@ func fileOps(data FileData) []decode.Operation[fileCall, fileResult] {
 			args := read.Fields(normal)
 			return fileCall{f: "read", offset: decode.Int64(args[0]), length: decode.Int64(args[1])}
 		}),
-		Returns: decode.OneOf(data.Shape, decode.Null.Means(history.String(""))).Called(data.Shape.Form()).
-			Noting("less than length only at the end of the file"),
-		Output:  decode.To(func(normal history.Value) fileResult { return fileResult{data: data.Bytes(normal)} }),
+		Returns: decode.BytesRead,
+		Output:  decode.To(func(normal history.Value) fileResult { return fileResult{data: decode.BytesOf(normal)} }),
 		NilRead: true,
 	}, {
 		OpDoc: decode.OpDoc{F: "truncate", Aliases: []string{"ftruncate"}},

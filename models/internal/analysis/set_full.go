@@ -87,11 +87,7 @@ func (s setHistory) unexpected(b *object[decode.ElementIn, taken], v history.Val
 	}
 	for _, r := range reads {
 		b.when.budget.Check()
-		early := true
-		for _, a := range s.added.by[v] {
-			early = early && b.when.ReturnedBefore(r, a)
-		}
-		if early {
+		if algo.All(s.added.by[v], func(add int) bool { return b.when.ReturnedBefore(r, add) }) {
 			b.report(true, "unexpected", []int{r, s.added.by[v][0]}, "%s read %s before %s added it", b.h.Where(r), v.Label(), b.h.Where(s.added.by[v][0]))
 			return
 		}

@@ -139,7 +139,7 @@ func (p *partition) isOfAnotherGroup(group string, query observation) bool {
 // furthestPosition returns the highest offset that a member of the group g can have committed automatically by the
 // time that the operation query returned, or noOffset if there is none.
 func (s *streams) furthestPosition(p *partition, g *groupProgress, query int) int64 {
-	reached := s.moveBoundAt(p, g.group, query)
+	reached := s.jumpBoundAt(p, g.group, query) // a member goes on from what the group has committed
 	switch {
 	case reached.toUnknown.n > 0:
 		return math.MaxInt64
@@ -147,9 +147,6 @@ func (s *streams) furthestPosition(p *partition, g *groupProgress, query int) in
 		return math.MaxInt64
 	case !g.polled:
 		return noOffset
-	}
-	if commits := s.jumps[membership{group: g.group, partition: p, byCommit: true}]; commits != nil {
-		commits.until(s.when, query, &reached) // a member goes on from what the group has committed
 	}
 	g.polls.until(s.when, query, &reached)
 	// A position may move on through offsets that hold no record.

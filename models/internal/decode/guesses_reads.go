@@ -487,7 +487,7 @@ func (b *Binder) guessNilReads() reading.Guess {
 	}
 	lastNilRead := map[string]int{} // by key
 	for i := range h.Len() {
-		if o := b.decoderNamed(h.F(i)); o != nil && o.nilRead && h.Outcome(i) == history.OK && !h.NoOut(i) && isNilAt(h, i) {
+		if o := b.decoderNamed(h.F(i)); o != nil && o.nilRead && h.Outcome(i) == history.OK && !h.NoOut(i) && IsBlank(h.OutLiteral(i)) {
 			lastNilRead[h.Key(i)] = i
 		}
 	}
@@ -497,7 +497,7 @@ func (b *Binder) guessNilReads() reading.Guess {
 		if !hasRead || h.Outcome(i) != history.OK {
 			continue
 		}
-		if startsEmpty && (h.Return(i) > h.Invoke(read) || isNilAt(h, i) && IsNil(h.In(i))) {
+		if startsEmpty && (h.Return(i) > h.Invoke(read) || IsBlank(h.OutLiteral(i)) && IsNil(h.In(i))) {
 			continue
 		}
 		return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{{
@@ -507,10 +507,4 @@ func (b *Binder) guessNilReads() reading.Guess {
 		}}}
 	}
 	return reading.Guess{}
-}
-
-// isNilAt reports whether the output of operation i is missing or null, without parsing a long one.
-func isNilAt(h *history.Raw, i int) bool {
-	out := h.OutLiteral(i)
-	return out == "" || out == history.NullLiteral
 }

@@ -3,7 +3,10 @@ package decode
 // This file defines Operation, the row in which a model says how one kind of recorded call is decoded, and converts
 // such rows to Decoders, which the Binder works with.
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+)
 
 // Operation is one row of a model's table of operations. In and Out are the model's types for inputs and outputs. Takes,
 // Returns and Input are required, and so is Output unless Out is history.Value. The other fields are optional.
@@ -200,12 +203,7 @@ func wanting(want string) *mismatch {
 }
 
 // OpDocs returns the descriptions of the operations.
-func OpDocs(ops []Decoder) (docs []OpDoc) {
-	for i := range ops {
-		docs = append(docs, ops[i].OpDoc)
-	}
-	return docs
-}
+func OpDocs(ops []Decoder) []OpDoc { return algo.Map(ops, func(o Decoder) OpDoc { return o.OpDoc }) }
 
 // OpDoc describes one operation in words. Package models exports it, so its fields are public.
 type OpDoc struct {

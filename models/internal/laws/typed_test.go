@@ -68,9 +68,7 @@ var typedModels = map[string]doors{
 		return models.SemaphoreIn{F: r.f, N: max(1, integer(r.in))}
 	}, plain),
 
-	"multi-register": typed(models.MultiRegister(history.Absent), steps(micro), answered(micro)),
-	"list-append":    typed(models.ListAppend(history.Absent), steps(listStep), answered(listStep)),
-	"bank":           typed(models.Bank(parse(`{"0":10,"1":10,"2":10}`)), bankIn, bankOut),
+	"bank": typed(models.Bank(parse(`{"0":10,"1":10,"2":10}`)), bankIn, bankOut),
 }
 
 func registerIn(r recordedOp) models.RegisterIn {
@@ -169,35 +167,6 @@ func rwIn(r recordedOp) models.OwnedIn {
 		return models.OwnedIn{F: "acquire-write", Owner: r.owner}
 	}
 	return ownedIn(r)
-}
-
-// steps converts the input of a transaction step by step, and answered its output.
-func steps[T comparable](step func(f string, key, v value) T) func(recordedOp) models.List[T] {
-	return func(r recordedOp) models.List[T] {
-		var all []T
-		for _, s := range elems(r.in) {
-			all = append(all, step(str(elems(s)[0]), elems(s)[1], elems(s)[2]))
-		}
-		return models.ListOf(all...)
-	}
-}
-
-func answered[T comparable](step func(f string, key, v value) T) func(recordedOp) (models.List[T], bool) {
-	return func(r recordedOp) (models.List[T], bool) { return steps(step)(recordedOp{in: r.out}), true }
-}
-
-func micro(f string, key, v value) models.Micro {
-	if f == "w" {
-		return models.Micro{Write: true, Key: key, Value: v}
-	}
-	return models.Micro{Key: key, Value: v}
-}
-
-func listStep(f string, key, v value) models.ListStep {
-	if f == "append" {
-		return models.ListStep{Append: true, Key: key, Elem: v}
-	}
-	return models.SawList(key, elems(v)...)
 }
 
 func bankIn(r recordedOp) models.BankIn {

@@ -49,7 +49,7 @@ func (x *expr) onCollection(list, elem history.Value) (history.Value, error) {
 // sortedList puts a list or a set in order, and leaves other values alone. Repetitions
 // stay, so that a result that has them equals no set.
 func sortedList(v history.Value) history.Value {
-	if v.Kind() != history.KindArray && v.Kind() != history.KindSet {
+	if !decode.IsList(v) {
 		return v
 	}
 	elems, _ := v.Elems()
@@ -130,11 +130,7 @@ func fileLog(ops []*fileOp, initial history.Value) *spec.Container[fileIn, fileO
 // Absent stands in for that.
 func fileAccess(in fileIn, out *fileOut) spec.Access {
 	if elems, ok := in.listed(out); ok {
-		a := spec.Access{Kind: spec.AccessList, List: make([]any, len(elems))}
-		for i, v := range elems {
-			a.List[i] = v
-		}
-		return a
+		return spec.Access{Kind: spec.AccessList, List: algo.Map(elems, func(v history.Value) any { return v })}
 	}
 	switch c := &in.op.cases[0]; {
 	case in.op.readsAll() && (out == nil || out.any):

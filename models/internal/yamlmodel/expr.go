@@ -256,14 +256,11 @@ func (c *exprCompiler) typed(e ast.Expr, kind exprKind, what string) (*expr, err
 }
 
 func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
-	word := func(v history.Value, k exprKind) (*expr, error) {
-		return &expr{op: opLiteral, lit: v, kind: k, text: e.Name}, nil
-	}
 	switch name := e.Name; {
 	case name == "null":
-		return word(history.Null, nullKind)
+		return literalOf(history.Null, name), nil
 	case name == "true", name == "false":
-		return word(history.Bool(name == "true"), boolKind)
+		return literalOf(history.Bool(name == "true"), name), nil
 	case c.stateless:
 	case name == "state":
 		return &expr{op: opState, text: name}, nil
@@ -283,7 +280,7 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 		return &expr{op: opPart, part: i, text: e.Name}, nil
 	}
 	if slices.Contains([]string{"True", "TRUE", "False", "FALSE"}, e.Name) { // as YAML spells them
-		return word(history.Bool(e.Name[0] == 'T'), boolKind)
+		return literalOf(history.Bool(e.Name[0] == 'T'), e.Name), nil
 	}
 	known := append([]string{"state", "true", "false", "null"}, c.parts...)
 	if c.stateless {

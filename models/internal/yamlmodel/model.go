@@ -98,13 +98,8 @@ func (o *fileOp) every(f func(c *fileCase) bool) bool {
 // ignoresState reports whether the operation neither uses nor changes the state.
 func (o *fileOp) ignoresState() bool {
 	return o.every(func(c *fileCase) bool {
-		return c.next == nil && !namesState(c.when) && !namesState(c.output.value)
+		return c.next == nil && !c.when.readsState() && !c.output.value.readsState()
 	})
-}
-
-// namesState reports whether the state occurs in e, which may be nil.
-func namesState(e *expr) bool {
-	return e != nil && (e.op == opState || namesState(e.l) || namesState(e.r))
 }
 
 // silent reports whether the operation never answers anything.

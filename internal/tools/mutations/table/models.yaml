@@ -179,8 +179,8 @@
 
 - rule: An append does not meet a number that was overwritten.
   file: kv_digits.go
-  old: 'numberUntil >= overwrittenAfter'
-  new: 'numberUntil >= overwrittenAfter || true'
+  old: 'numberUntil >= lastOverwrite(h.Invoke(i)-1)'
+  new: 'numberUntil >= lastOverwrite(h.Invoke(i)-1) || true'
   test: TestNumbersInTablesCanBeAppendedTo
 
 - rule: A delete says whether its key existed.
