@@ -311,11 +311,7 @@ func (c LeaseClient) Acquire(call func() (bool, error)) (bool, error) {
 func (c LeaseClient) AcquireToken(call func() (token int64, ok bool, err error)) (token int64, ok bool, err error) {
 	// One such operation switches the whole history to the model that also checks the tokens.
 	op := recorder.Op{F: "acquire", Model: "fenced-lease:ttl=" + c.ttl.String()}
-	err = c.log.Do(op, recorder.FuncSite(call), func() (history.Value, error) {
-		token, ok, err = call()
-		return c.log.Found(&token, ok), err
-	})
-	return token, ok, err
+	return recordLookup(c.encodingClient, op, call)
 }
 
 // Renew records a call that restarts the time to live, and reports whether the client still held
@@ -369,12 +365,12 @@ type CacheClient[K, V comparable] struct{ encodingClient }
 
 // Get records a call that returns the value under key, and whether there is one.
 func (c CacheClient[K, V]) Get(key K, call func() (V, bool, error)) (V, bool, error) {
-	return c.recordLookup(c.keyedOp("get", key, history.Absent), call)
+	return recordLookup(c.encodingClient, c.keyedOp("get", key, history.Absent), call)
 }
 
 // GetOrSet records a call that returns the value under key, or finds none and stores v.
 func (c CacheClient[K, V]) GetOrSet(key K, v V, call func() (old V, found bool, err error)) (V, bool, error) {
-	return c.recordLookup(c.keyedOp("get-or-put", key, c.log.Encode(&v)), call)
+	return recordLookup(c.encodingClient, c.keyedOp("get-or-put", key, c.log.Encode(&v)), call)
 }
 
 // Set records a call that stores v under key. If the cache refuses it, return an error marked with [Failed].
@@ -410,7 +406,7 @@ func (c CacheClient[K, V]) keyedOp(name string, key K, input history.Value) reco
 }
 
 // recordLookup runs a call that may find a value, and logs it as op. A miss is logged as null.
-func (c CacheClient[K, V]) recordLookup(op recorder.Op, call func() (V, bool, error)) (v V, ok bool, err error) {
+func recordLookup[V any](c encodingClient, op recorder.Op, call func() (V, bool, error)) (v V, ok bool, err error) {
 	err = c.log.Do(op, recorder.FuncSite(call), func() (history.Value, error) {
 		v, ok, err = call()
 		return c.log.Found(&v, ok), err

@@ -59,26 +59,14 @@ func StressCounter(t TB, fresh func() Counter, o ...StressOptions) {
 
 // stepKinds returns a step kind for each function of a counter.
 func (c *Counter) stepKinds() []recorder.StepKind {
-	// addition returns the generator of steps that add a new amount by call.
-	addition := func(operation string, call func(*Counter, int64) history.Value) func(*recorder.Generator) recorder.Step {
-		return func(g *recorder.Generator) recorder.Step {
-			amount := int64(g.NewValue(0)) // a counter has no keys, so all values belong to key 0
-			op := recorder.Op{F: operation, In: history.Int(amount)}
-			return infallibleStep(op, func(c *Counter) history.Value { return call(c, amount) })
-		}
-	}
-	add := addition("add", func(c *Counter, n int64) history.Value {
-		c.Add(n)
-		return history.Absent
-	})
-	addAndGet := addition("add-and-get", func(c *Counter, n int64) history.Value { return history.Int(c.AddAndGet(n)) })
-	load := func(*recorder.Generator) recorder.Step {
-		return infallibleStep(recorder.Op{F: "read"}, func(c *Counter) history.Value { return history.Int(c.Load()) })
-	}
+	type result = history.Value
 	return []recorder.StepKind{
-		{Name: "Add", Implemented: c.Add != nil, Generate: add},
-		{Name: "AddAndGet", Implemented: c.AddAndGet != nil, HasResult: true, Generate: addAndGet},
-		{Name: "Load", Implemented: c.Load != nil, HasResult: true, Generate: load},
+		methodKind("Add", c.Add != nil, "add", takesNewValue,
+			func(c *Counter, _ int, _, n int64) result { c.Add(n); return history.Absent }),
+		methodKind("AddAndGet", c.AddAndGet != nil, "add-and-get", takesNewValue|hasResult,
+			func(c *Counter, _ int, _, n int64) result { return history.Int(c.AddAndGet(n)) }),
+		methodKind("Load", c.Load != nil, "read", hasResult,
+			func(c *Counter, _ int, _, _ int64) result { return history.Int(c.Load()) }),
 	}
 }
 
@@ -1031,7 +1019,7 @@ func stepForCall[T, K, V any](g *recorder.Generator, args randomCall,
 	step := recorder.SingleCall(args.op, func(object any) (history.Value, error) {
 		return call(object.(*T), key, old, value), nil
 	})
-	step.Tag = args.flow // for recorder.DeadlockFree
+	step.Flow = args.flow // for recorder.DeadlockFree
 	return step
 }
 

@@ -64,7 +64,11 @@ func Call[In, Out any](in In, out *Out) string {
 	// Unless the input formats itself, put its verb in front of the other fields.
 	if _, own := any(in).(fmt.Stringer); !own {
 		if name, from := verbAndField(v); from != "" {
-			s = structText(name, v, from, 0)
+			s = name
+			fields := appendFields(nil, v, func(f reflect.StructField) bool { return f.Name == from }, 0)
+			if name == "" || len(fields) > 0 {
+				s += "{" + string(fields) + "}"
+			}
 		}
 	}
 	if out == nil {
@@ -168,18 +172,10 @@ func appendWithTypeName(b []byte, v reflect.Value, depth int) []byte {
 		if bytes.HasPrefix(b[start:], []byte("{}")) {
 			b = append(b[:start], b[start+len("{}"):]...)
 		}
-		return insertText(b, start, shortName(e.Type()))
+		return slices.Insert(b, start, []byte(shortName(e.Type()))...)
 	case e.IsValid() && e.Type().PkgPath() != "":
-		return append(insertText(b, start, shortName(e.Type())+"("), ')')
+		return append(slices.Insert(b, start, []byte(shortName(e.Type())+"(")...), ')')
 	}
-	return b
-}
-
-// insertText inserts text into b before the index at.
-func insertText(b []byte, at int, text string) []byte {
-	b = append(b, text...)
-	copy(b[at+len(text):], b[at:])
-	copy(b[at:], text)
 	return b
 }
 
@@ -223,16 +219,6 @@ func stringText(s string) string {
 		return `"` + s + `"`
 	}
 	return s
-}
-
-// structText formats the struct v as name{field:value ...}, without the field named omit. If no field is left, a
-// name stands alone.
-func structText(name string, v reflect.Value, omit string, depth int) string {
-	fields := appendFields(nil, v, func(f reflect.StructField) bool { return f.Name == omit }, depth)
-	if name != "" && len(fields) == 0 {
-		return name
-	}
-	return name + "{" + string(fields) + "}"
 }
 
 // appendFields appends "field:value ..." for the struct v, without the fields that omit selects. omit may be nil.

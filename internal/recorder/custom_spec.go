@@ -61,7 +61,10 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 	objectSpec := ObjectSpec{
 		custom:    model,
 		reference: ref,
-		New:       withCloser(newObject),
+		New: func() (any, func() error) {
+			object := newObject()
+			return object, Closer(object)
+		},
 		StepKinds: func(any) []StepKind { return []StepKind{kind} },
 	}
 	if m.Apply != nil {
@@ -92,14 +95,6 @@ func asReference[S, In, Out any](m spec.Model[S, In, Out]) (spec.Model[S, In, Ou
 	}
 	ref.equal = func(a, b result) bool { return equal(*a.customOut.(*Out), *b.customOut.(*Out)) }
 	return m, ref
-}
-
-// withCloser returns an ObjectSpec.New whose objects are closed after each round, if they have a Close method.
-func withCloser(newObject func() any) func() (any, func() error) {
-	return func() (any, func() error) {
-		object := newObject()
-		return object, Closer(object)
-	}
 }
 
 // Closer returns the Close method of an object, with or without an error, or nil.

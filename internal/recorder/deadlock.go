@@ -9,7 +9,7 @@ package recorder
 
 import "slices"
 
-// A Flow is the Tag of a step that adds an element to a queue, or takes one.
+// A Flow describes a step that adds an element to a queue, or takes one.
 type Flow struct {
 	// Adds is 1 for a step that adds an element, and -1 for one that takes an element.
 	Adds int
@@ -23,17 +23,15 @@ const maxSchedules = 2000
 // DeadlockFree returns the ObjectSpec.Legal of a queue with this capacity, or an unbounded one if that is 0. The
 // function reports whether every interleaving of a scenario reaches its end. With spurious, a step that does not
 // wait may also give up without reason while other goroutines run.
-func DeadlockFree(capacity int, spurious bool) func(*Scenario) bool {
-	waits := func(s Step) bool {
-		f, _ := s.Tag.(Flow)
-		return f.Waits && (f.Adds < 0 || capacity > 0)
-	}
-	return func(s *Scenario) bool {
-		if !slices.ContainsFunc(slices.Concat(s.Before, slices.Concat(s.Goroutines...), s.After), waits) {
+func DeadlockFree(capacity int, spurious bool) func(lanes [][]Flow) bool {
+	waits := func(f Flow) bool { return f.Waits && (f.Adds < 0 || capacity > 0) }
+	return func(lanes [][]Flow) bool {
+		if !slices.ContainsFunc(slices.Concat(lanes...), waits) {
 			return true
 		}
 		x := scheduleSearch{capacity: capacity, spurious: spurious, seen: map[scheduleState]bool{}}
-		x.phases = [][][]Step{{s.Before}, s.Goroutines, {s.After}}
+		last := len(lanes) - 1
+		x.phases = [][][]Flow{lanes[:1], lanes[1:last], lanes[last:]}
 		// Start in the first phase, whose one lane has done no steps, with an empty queue.
 		return x.allEnd(0, make([]rune, 1), 0)
 	}
@@ -45,7 +43,7 @@ type scheduleSearch struct {
 	spurious bool
 	// phases has the steps before, the goroutines, and the steps after. Each phase is a list of lanes that run
 	// concurrently.
-	phases [][][]Step
+	phases [][][]Flow
 	seen   map[scheduleState]bool
 }
 
@@ -74,7 +72,7 @@ func (x *scheduleSearch) allEnd(phase int, done []rune, count int) bool {
 		if int(done[i]) == len(lane) {
 			continue
 		}
-		f, _ := lane[done[i]].Tag.(Flow)
+		f := lane[done[i]]
 		next := count + f.Adds
 		possible := next >= 0 && (x.capacity == 0 || next <= x.capacity)
 		givesUp := !f.Waits && (!possible || x.spurious && len(done) > 1)

@@ -14,8 +14,6 @@ type ObjectSpec struct {
 	Model string
 	// Initial is the model's initial value, or history.Absent for its default.
 	Initial history.Value
-	// Level applies unless the options name one. The default is linearizable.
-	Level string
 	// Timed says that the model itself looks at when calls were made and returned, as for entries that expire. One
 	// round's verdict then says nothing about another, and is not cached.
 	Timed bool
@@ -31,9 +29,9 @@ type ObjectSpec struct {
 	New func() (object any, close func() error)
 	// StepKinds lists the kinds of step, given a first object.
 	StepKinds func(object any) []StepKind
-	// Legal, if set, reports whether a scenario may be run. It must refuse those in
-	// which a correct object could block for ever.
-	Legal func(*Scenario) bool
+	// Legal, if set, reports whether a scenario may be run, given the Flow of each step. The first and the last lane
+	// run alone. It must refuse the scenarios in which a correct object could block for ever.
+	Legal func(lanes [][]Flow) bool
 
 	// custom, if set, is a model in Go that is used in place of Model.
 	custom stressModel
@@ -79,16 +77,8 @@ type Step struct {
 	Run func(object any, c *Caller)
 	// Smaller returns simpler variants of the step, for shrinking, always in the same order. It may be nil.
 	Smaller func() []Step
-	// Tag describes the step to ObjectSpec.Legal. For a queue it is a Flow, which says whether the step adds or
-	// takes an element, and whether it can block.
-	Tag any
-}
-
-// A Scenario is what a round does. The steps Before and After run alone.
-type Scenario struct {
-	Before     []Step
-	Goroutines [][]Step
-	After      []Step
+	// Flow describes a step on a queue to ObjectSpec.Legal.
+	Flow Flow
 }
 
 // An Op is the input of an operation, for the stress tester and for EncodingClient.

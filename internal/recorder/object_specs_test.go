@@ -316,15 +316,15 @@ func TestNeverStuck(t *testing.T) {
 	// Lanes are before, the goroutines, and after. + adds and - takes; a and t only try.
 	for lanes, want := range map[string]bool{"/+/-/": true, "/-/-/": false, "/+/-/-": false, "/+/t/-": false, "+/+/a/": false,
 		"+/+/-/": true, "/a/-/": true, "/-+/-+/": false, "+/-+/-+/-": true, "/++/--/": true} {
-		var all [][]recorder.Step
+		var all [][]recorder.Flow
 		for lane := range strings.SplitSeq(lanes, "/") {
-			var steps []recorder.Step
+			var steps []recorder.Flow
 			for _, r := range lane {
-				steps = append(steps, recorder.Step{Tag: recorder.Flow{Adds: map[rune]int{'+': 1, 'a': 1, '-': -1, 't': -1}[r], Waits: r < 'a'}})
+				steps = append(steps, recorder.Flow{Adds: map[rune]int{'+': 1, 'a': 1, '-': -1, 't': -1}[r], Waits: r < 'a'})
 			}
 			all = append(all, steps)
 		}
-		if got := recorder.DeadlockFree(1, false)(&recorder.Scenario{Before: all[0], Goroutines: all[1:3], After: all[3]}); got != want {
+		if got := recorder.DeadlockFree(1, false)(all); got != want {
 			t.Errorf("%s: %v", lanes, got)
 		}
 	}

@@ -154,13 +154,8 @@ func (st *stressTester) legal(s script) bool {
 	if st.objectSpec.Legal == nil {
 		return true
 	}
-	lanes := make([][]Step, len(s.lanes))
-	for i, lane := range s.lanes {
-		for _, step := range lane {
-			lanes[i] = append(lanes[i], step.Step)
-		}
-	}
-	return st.objectSpec.Legal(&Scenario{Before: lanes[0], Goroutines: lanes[1 : len(lanes)-1], After: lanes[len(lanes)-1]})
+	flowsOf := func(lane []namedStep) []Flow { return algo.Map(lane, func(step namedStep) Flow { return step.Flow }) }
+	return st.objectSpec.Legal(algo.Map(s.lanes, flowsOf))
 }
 
 // token returns the text from which parseToken makes s again, such as 52c1e0-9f3a-1-0/2.3/5s1/7. It has the hash

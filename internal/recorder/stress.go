@@ -166,7 +166,7 @@ func (st *stressTester) configure(options []StressOptions) (err error) {
 	}
 	st.checkOptions = pipeline.Options{
 		IsPart: true,
-		Level:  cmp.Or(o.Level, st.objectSpec.Level),
+		Level:  o.Level,
 		Engine: consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
 	}
 	st.checkOptions.Definitions, err = st.checkOptions.Resolve(nil)

@@ -105,31 +105,13 @@ const spareKeys = 64
 func (g *Generator) scanAndInsert() []GeneratedMicroOp {
 	end := g.keys + spareKeys + 1
 	key := g.keys + 1 + g.lastValue%spareKeys
-	n := g.NewValue(key)
-	return []GeneratedMicroOp{
-		{
-			MicroOp: MicroOp{
-				Verb:  "scan",
-				Key:   RangeOf(history.Int(1), history.Int(int64(end)), "", 0, false),
-				Value: history.Null,
-			},
-			First: 1,
-			End:   end,
-		},
-		{
-			MicroOp:     MicroOp{Verb: "w", Key: history.Int(int64(key)), Value: history.Int(int64(n))},
-			First:       key,
-			ValueNumber: n,
-		},
-	}
+	all := RangeOf(history.Int(1), history.Int(int64(end)), "", 0, false)
+	scan := GeneratedMicroOp{MicroOp: MicroOp{Verb: "scan", Key: all, Value: history.Null}, First: 1, End: end}
+	return []GeneratedMicroOp{scan, g.microOpOn("w", key)}
 }
 
 func microOpsOf(steps []GeneratedMicroOp) []MicroOp {
-	micros := make([]MicroOp, len(steps))
-	for i := range steps {
-		micros[i] = steps[i].MicroOp
-	}
-	return micros
+	return algo.Map(steps, func(m GeneratedMicroOp) MicroOp { return m.MicroOp })
 }
 
 // withoutEachStep returns a Step.Smaller. It builds one smaller transaction for each step that can be left out.
