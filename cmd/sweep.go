@@ -89,14 +89,7 @@ func (a *app) sweepCommand() *cobra.Command {
 			"+ combines profiles in one run, as in halves,kill+pause")
 	f.Rate = 500
 	f.Duration = 4 * time.Second
-	network = run.SharedFlags{
-		Cluster: &f.Cluster, Bug: &f.Bug, Options: &f.StoreOptions, Server: &f.Server, Upgrades: &f.Upgrades,
-		Target: &f.Target, Workload: &f.Workload, Nodes: &f.Nodes, Clients: &f.Clients, Keys: &f.Keys,
-		Duration: &f.Duration, Timeout: &f.Timeout, Rate: &f.Rate, Mix: &f.Mix, StrictFsync: &f.StrictFsync,
-		AllowCrashes: &f.AllowCrashes, Recovery: &f.RecoveryFlags, Model: &f.Model, Level: &f.Level,
-		ModelCommand: &f.ModelCommand, Oracles: &f.Oracles, MovingClients: &f.MovingClients,
-		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Allow: &f.Allow, Online: &f.Online, Budget: &f.Budget,
-	}.Add(fs)
+	network = f.SharedFlags.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "the range of seeds to try (default: 1-10, or 1-300 with swarm)")
 	fs.DurationVar(&f.TimeLimit, "time-limit", 0,

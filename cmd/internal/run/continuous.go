@@ -20,7 +20,7 @@ const minMaxHistory = 64 << 10
 // configureContinuous sets config.Endless if the run is continuous. It refuses the flags that do not suit a
 // continuous run, and in any other run it refuses the flags that need one.
 func (f *Flags) configureContinuous(config *harness.Config) error {
-	f.continuous = f.duration == 0
+	f.continuous = f.Duration == 0
 	if !f.continuous {
 		// FollowFlagNames are --keep-going and --metrics, which "pinyon check --follow" has too.
 		for _, name := range append([]string{"max-history"}, check.FollowFlagNames...) {
@@ -36,14 +36,14 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 		return cli.Usagef("--shrink repeats a run many times, so it cannot be used with --duration 0")
 	case f.schedule != "":
 		return cli.Usagef("a schedule has a fixed length, so --schedule cannot be used with --duration 0; use --faults")
-	case f.require != nil:
+	case f.Require != nil:
 		return cli.Usagef("--require needs the whole history, so it cannot be used with --duration 0")
 	case f.staleness: // the flag that measures how stale the reads were
 		return cli.Usagef("--staleness needs the whole history, so it cannot be used with --duration 0; " +
 			"--metrics measures staleness as the run goes")
 	case config.Converge && config.Ops == 0:
 		return cli.Usagef("--converge needs a run that ends by itself, so with --duration 0 it needs --ops")
-	case f.online && f.KeepGoing:
+	case f.Online && f.KeepGoing:
 		return cli.Usagef("--online freezes the nodes at the first violation, so it cannot be used with --keep-going")
 	}
 	size, err := cli.ParseSize(f.maxHistory)
@@ -53,8 +53,8 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 	config.Endless = &harness.Endless{
 		KeepGoing:  f.KeepGoing,
 		MaxHistory: size,
-		Allow:      f.allow,
-		Budget:     cli.TimeLimit(f.budget),
+		Allow:      f.Allow,
+		Budget:     cli.TimeLimit(f.Budget),
 	}
 	return nil
 }

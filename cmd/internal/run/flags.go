@@ -4,6 +4,7 @@ package run
 // Flags.Add has the help text of each flag.
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
@@ -27,26 +28,16 @@ import (
 // Flags holds the flags of "pinyon run", and what is learned from them while the run is set up.
 type Flags struct {
 	// Each of these holds the flag of the same name.
-	target.Selection  // the flags that choose the store
-	check.FollowFlags // --keep-going and --metrics, for a continuous run
-	RecoveryFlags
-	faults                            faultsFlag
-	repeat                            int
-	nodes, clients, keys, values, ops int
-	duration, think, timeout, budget  time.Duration
-	rate                              float64
-	seed                              uint64
-	mix, schedule, out                string
-	modelCommand                      string
-	model, level, maxHistory          string
-	oracles, maxStaleness             []string
-	require, allow                    []string
-	staleness, online, shrink         bool
-	json, verbose                     bool
-	keepData                          bool
-	allowCrashes, strictFsync         bool
-	movingClients                     *bool
-	expect, network                   *cli.Choice
+	SharedFlags
+	check.FollowFlags         // --keep-going and --metrics, for a continuous run
+	faults                    faultsFlag
+	repeat, values, ops       int
+	think                     time.Duration
+	seed                      uint64
+	schedule, out, maxHistory string
+	staleness, shrink         bool
+	json, verbose, keepData   bool
+	expect, network           *cli.Choice
 
 	givenFlags  []string                // the flags that were set, each NAME=VALUE, for run.yaml
 	typedFlags  []string                // those of givenFlags that were on the command line
@@ -73,17 +64,10 @@ func (f *Flags) Add(cmd *cobra.Command) {
 		"URL of a running store, such as postgres://USER@HOST/DATABASE; repeat it for each endpoint")
 	fs.StringArrayVar(&f.Endpoints, "endpoint", nil, "URL of a server for --url s3://BUCKET/PREFIX; repeatable")
 	fs.BoolVar(&f.Disposable, "disposable", false, target.DisposableHelp)
-	f.nodes = DefaultNodes
-	f.duration = 8 * time.Second
-	f.timeout = time.Second
-	f.network = SharedFlags{
-		Cluster: &f.Cluster, Bug: &f.Bug, Options: &f.StoreOptions, Server: &f.Server, Upgrades: &f.Upgrades,
-		Target: &f.Adapter, Workload: &f.Workload, Nodes: &f.nodes, Clients: &f.clients, Keys: &f.keys,
-		Duration: &f.duration, Timeout: &f.timeout, Rate: &f.rate, Mix: &f.mix, StrictFsync: &f.strictFsync,
-		AllowCrashes: &f.allowCrashes, Recovery: &f.RecoveryFlags, Model: &f.model, Level: &f.level,
-		ModelCommand: &f.modelCommand, Oracles: &f.oracles, MovingClients: &f.movingClients,
-		MaxStaleness: &f.maxStaleness, Require: &f.require, Allow: &f.allow, Online: &f.online, Budget: &f.budget,
-	}.Add(fs)
+	f.Nodes = DefaultNodes
+	f.Duration = 8 * time.Second
+	f.Timeout = time.Second
+	f.network = f.SharedFlags.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
 	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")
 	fs.IntVar(&f.values, "values", 0, "write only N distinct values (default: every write has a unique value)")
@@ -137,32 +121,29 @@ func (f *Flags) config() (c harness.Config, err error) {
 		}
 	}
 	c = harness.Config{
-		Nodes:        f.nodes,
-		Clients:      f.clients,
-		Keys:         f.keys,
+		Nodes:        f.Nodes,
+		Clients:      f.Clients,
+		Keys:         f.Keys,
 		Values:       f.values,
-		Duration:     f.duration,
+		Duration:     f.Duration,
 		Ops:          f.ops,
-		Rate:         f.rate,
+		Rate:         f.Rate,
 		Think:        f.think,
-		Timeout:      f.timeout,
+		Timeout:      f.Timeout,
 		Seed:         f.seed,
-		Model:        f.model,
-		Level:        f.level,
-		Oracles:      f.oracles,
-		Online:       f.online,
-		StrictFsync:  f.strictFsync,
-		AllowCrashes: f.allowCrashes,
+		Model:        f.Model,
+		Level:        f.Level,
+		Oracles:      f.Oracles,
+		Online:       f.Online,
+		StrictFsync:  f.StrictFsync,
+		AllowCrashes: f.AllowCrashes,
 
 		RecoverWithin:    f.RecoverWithin,
 		PendingExpires:   f.PendingExpires,
 		AllowUnavailable: f.AllowUnavailable,
 		Converge:         f.Converge,
 		Durable:          f.Durable,
-		MovingClients:    f.movingClients,
-	}
-	if err := f.ValidateRecovery(); err != nil {
-		return c, err
+		MovingClients:    f.MovingClients,
 	}
 	if c.Upgrades, err = f.ResolveUpgrades(); err != nil {
 		return c, err
@@ -175,13 +156,13 @@ func (f *Flags) config() (c harness.Config, err error) {
 	if err := f.configureContinuous(&c); err != nil {
 		return c, err
 	}
-	if f.mix != "" {
-		if c.Mix, err = harness.ParseMix(f.mix); err != nil {
+	if f.Mix != "" {
+		if c.Mix, err = harness.ParseMix(f.Mix); err != nil {
 			return c, cli.Usagef("--mix: %v", err)
 		}
 	}
-	o := pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require, Allow: f.allow}
-	if o.MaxStaleness, err = cli.StalenessBound(f.maxStaleness); err != nil {
+	o := pinyon.Options{Model: f.Model, Level: f.Level, Oracles: f.Oracles, Require: f.Require, Allow: f.Allow}
+	if o.MaxStaleness, err = cli.StalenessBound(f.MaxStaleness); err != nil {
 		return c, err
 	}
 	if f.definitions, err = ResolveDefinitions(o); err != nil { // loads those that the flags name
@@ -212,7 +193,7 @@ func (f *Flags) deferToClaim(c *harness.Config) {
 	if !f.given("timeout") {
 		c.Timeout = 0
 	}
-	if f.given("rate") && f.rate == 0 {
+	if f.given("rate") && f.Rate == 0 {
 		c.Rate = math.Inf(1)
 	}
 }
@@ -240,17 +221,11 @@ func ProfileNames() []string {
 	return phrase.Each(profiles, func(p faultnet.Profile) string { return p.Name })
 }
 
-// ValidateLoad applies the range checks of "pinyon run" to the numbers of nodes, clients and keys, the rate,
-// the duration and the timeout in c, and to the budget. A sweep uses it before it starts any run.
-func ValidateLoad(c harness.Config, budget time.Duration) error {
-	f := Flags{
-		nodes:    c.Nodes,
-		clients:  c.Clients,
-		keys:     c.Keys,
-		rate:     c.Rate,
-		duration: c.Duration,
-		timeout:  c.Timeout,
-		budget:   budget,
-	}
+// ValidateLoad applies the range checks of "pinyon run" to the flags of a sweep, before it starts any run.
+func ValidateLoad(shared SharedFlags) error {
+	f := Flags{SharedFlags: shared}
+	// Where zero leaves the choice to the store, the usual default stands in for that choice.
+	f.Nodes = cmp.Or(f.Nodes, DefaultNodes)
+	f.Timeout = cmp.Or(f.Timeout, time.Second)
 	return f.numbers()
 }

@@ -39,7 +39,7 @@ func About(dir string, flags ...string) (o page.Options) {
 		o.Facts = []page.Fact{{Name: "bug", Value: f.Bug}, {Name: "load", Value: f.load()}}
 	}
 	if faults, _ := harness.ReadFaults(dir); faults != nil { // the verdict needs no page
-		o.Facts = append(o.Facts, faultFacts(faults, f.duration == 0)...)
+		o.Facts = append(o.Facts, faultFacts(faults, f.Duration == 0)...)
 	}
 	if run, err := harness.ReadRun(dir); err == nil {
 		if run.Lost != nil {
@@ -54,18 +54,18 @@ func About(dir string, flags ...string) (o page.Options) {
 
 // load describes the load that the flags ask for.
 func (f *Flags) load() string {
-	text := fmt.Sprintf("up to %v", f.duration)
-	if f.duration == 0 {
+	text := fmt.Sprintf("up to %v", f.Duration)
+	if f.Duration == 0 {
 		text = "an unlimited time"
 	}
-	if f.clients > 0 {
-		text = phrase.Count(f.clients, "client") + " for " + text
+	if f.Clients > 0 {
+		text = phrase.Count(f.Clients, "client") + " for " + text
 	}
-	if f.rate > 0 {
-		text += fmt.Sprintf(", %g operations per second", f.rate)
+	if f.Rate > 0 {
+		text += fmt.Sprintf(", %g operations per second", f.Rate)
 	}
-	if f.mix != "" {
-		text += ", " + f.mix
+	if f.Mix != "" {
+		text += ", " + f.Mix
 	}
 	return text
 }

@@ -59,7 +59,7 @@ func (f *Flags) saySettings(console *cli.Console, config harness.Config, isSet f
 	}
 	for _, setting := range config.Settings() {
 		flag := setting.Name
-		if flag == "level" && f.maxStaleness != nil {
+		if flag == "level" && f.MaxStaleness != nil {
 			flag = "max-staleness"
 		}
 		// To the harness, the workload is part of the claim even if a flag has chosen it.

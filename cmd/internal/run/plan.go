@@ -30,7 +30,7 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 		return nil, err
 	}
 	defer remove()
-	if f.model, err = console.StartModel(f.model, f.modelCommand, false); err != nil {
+	if f.Model, err = console.StartModel(f.Model, f.ModelCommand, false); err != nil {
 		return nil, err
 	}
 	f.draws = f.faults.hasSwarm()
@@ -44,7 +44,7 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 	if err != nil {
 		return nil, err
 	}
-	open, err := target.Resolve(ctx, console, f.Selection, f.nodes)
+	open, err := target.Resolve(ctx, console, f.Selection, f.Nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -64,13 +64,13 @@ const standInModel = definitions.ProgramPrefix + "unknown"
 // standInForProgram chooses an empty model where a run would start the model program of its cluster file. A plan
 // depends on whether the run has its own model, but needs none of its steps. remove unregisters the empty model.
 func (f *Flags) standInForProgram() (remove func(), err error) {
-	if f.Cluster == "" || f.model != "" || f.modelCommand != "" {
+	if f.Cluster == "" || f.Model != "" || f.ModelCommand != "" {
 		return func() {}, nil
 	}
 	cluster, err := f.LoadCluster()
 	if err != nil || cluster.ModelCommand() == "" {
 		return func() {}, err
 	}
-	f.model = standInModel
-	return definitions.AddProgram(models.Entry{Name: f.model})
+	f.Model = standInModel
+	return definitions.AddProgram(models.Entry{Name: f.Model})
 }

@@ -16,11 +16,11 @@ import (
 
 // checkOptions returns the options for checking a run's history.
 func (f *Flags) checkOptions() pinyon.Options {
-	o := pinyon.Options{Budget: cli.TimeLimit(f.budget), Require: f.require, Allow: f.allow, Staleness: f.staleness}
+	o := pinyon.Options{Budget: cli.TimeLimit(f.Budget), Require: f.Require, Allow: f.Allow, Staleness: f.staleness}
 	// If the header names no oracle, the check may guess one, or remark on unused hints. A header cannot forbid either,
 	// so --oracle none must be passed on.
-	if slices.Equal(f.oracles, []string{"none"}) {
-		o.Oracles = f.oracles
+	if slices.Equal(f.Oracles, []string{"none"}) {
+		o.Oracles = f.Oracles
 	}
 	return o
 }
@@ -35,7 +35,7 @@ func (f *Flags) adoptClusterAllow(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	return setFlags(cmd, prefixed("allow=", file.AlsoAllows(f.allow)))
+	return setFlags(cmd, prefixed("allow=", file.AlsoAllows(f.Allow)))
 }
 
 // CheckCommand returns the command that checks the history of a run, at path, with the run's options o.

@@ -38,7 +38,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 		"option":   f.IsRunningStore() && overridesWritable,
 	}
 	inUse["disposable"] = f.Disposable
-	inUse["model-command"] = (f.IsRunningStore() || f.Cluster != "") && f.modelCommand != "" || f.modelHasURL()
+	inUse["model-command"] = (f.IsRunningStore() || f.Cluster != "") && f.ModelCommand != "" || f.modelHasURL()
 	for name, used := range inUse {
 		if used || slices.Contains(f.flagsWithSecrets(), name) {
 			names = append(names, name)
@@ -49,7 +49,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 }
 
 // modelHasURL reports whether --model-command has a URL. run.yaml may then lack a part of it that was a secret.
-func (f *Flags) modelHasURL() bool { return strings.Contains(f.modelCommand, "://") }
+func (f *Flags) modelHasURL() bool { return strings.Contains(f.ModelCommand, "://") }
 
 // loadEarlierRun sets the flags that the earlier run recorded, except those that the user typed. earlier is the
 // run's directory or its run.yaml. It is an error if the run needs an untrusted flag that the user did not
@@ -103,7 +103,7 @@ func ReplayCommand(dir string) (line, shrunk string) {
 	replay := cli.Command("run", dir)
 	path := filepath.Join(dir, shrunkFile)
 	if s, err := loadSchedule(path); err == nil {
-		replay = replay.With("schedule", path).With("duration", min(s.Duration, f.duration).String())
+		replay = replay.With("schedule", path).With("duration", min(s.Duration, f.Duration).String())
 		shrunk = harness.DescribeFaults(*s)
 	}
 	return replay.String() + f.flagsToRetype(), shrunk

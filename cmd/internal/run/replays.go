@@ -29,7 +29,7 @@ func (f *Flags) validateRepeat() error {
 	switch {
 	case f.repeat < 1:
 		return cli.Usagef("--repeat %d: expected a number of at least 1", f.repeat)
-	case f.repeat > 1 && f.duration == 0:
+	case f.repeat > 1 && f.Duration == 0:
 		return cli.Usagef("--repeat cannot be used with --duration 0, because the first run would never end")
 	case f.repeat > 1 && f.shrink:
 		return cli.Usagef("--repeat cannot be used with --shrink, which repeats the run by itself")

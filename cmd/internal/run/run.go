@@ -76,7 +76,7 @@ func (f *Flags) startModel(console *cli.Console) (err error) {
 			return err
 		}
 	}
-	f.model, err = console.StartModel(f.model, cluster.ModelCommandUnless(f.model, f.modelCommand), false)
+	f.Model, err = console.StartModel(f.Model, cluster.ModelCommandUnless(f.Model, f.ModelCommand), false)
 	return err
 }
 
@@ -86,7 +86,7 @@ func recordAndCheck(ctx context.Context, console *cli.Console, f *Flags) error {
 	if err != nil {
 		return err
 	}
-	open, err := target.Resolve(ctx, console, f.Selection, f.nodes)
+	open, err := target.Resolve(ctx, console, f.Selection, f.Nodes)
 	if err != nil {
 		return err
 	}

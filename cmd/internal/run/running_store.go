@@ -38,7 +38,7 @@ func (f *Flags) validateRunningStore() error {
 	// Public keeps only those parts of each URL that are known not to be secrets.
 	urls, endpoints, complete := site.Public()
 	f.urlRedacted = !complete
-	f.nodes = cmp.Or(len(endpoints), len(urls)) // only S3 has --endpoint; for other stores, each URL is an endpoint
+	f.Nodes = cmp.Or(len(endpoints), len(urls)) // only S3 has --endpoint; for other stores, each URL is an endpoint
 	others := slices.DeleteFunc(f.givenFlags, func(flag string) bool {
 		return strings.HasPrefix(flag, "url=") || strings.HasPrefix(flag, "endpoint=")
 	})

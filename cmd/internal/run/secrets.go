@@ -23,7 +23,7 @@ func withoutSecrets(flags []string) []string {
 // secret. f may have the flags as the user typed them, or as run.yaml has them.
 func (f *Flags) flagsWithSecrets() (names []string) {
 	for name, value := range map[string]string{
-		"model-command": f.modelCommand,
+		"model-command": f.ModelCommand,
 		"target":        f.Adapter,
 		"server":        f.Server,
 		"option":        strings.Join(f.StoreOptions, " "),

@@ -3,6 +3,8 @@ package run
 // This file defines the flags that mean the same to "pinyon run" and "pinyon sweep".
 
 import (
+	"errors"
+	"strconv"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -11,70 +13,113 @@ import (
 	"pinyon/cmd/internal/target"
 )
 
-// SharedFlags points at the variables in which a command keeps the shared flags. Every field must be set. The
-// commands have different defaults for the nodes, the duration, the rate and the timeout, so the default of each of
-// those flags is the value that its variable has already.
+// SharedFlags holds the flags that both commands have. Each field holds the flag of the same name.
 type SharedFlags struct {
-	Cluster, Bug, Server, Target, Workload, Mix, Model, Level *string
-	ModelCommand                                              *string
-	Options, Upgrades, Oracles, MaxStaleness, Require, Allow  *[]string
-	Nodes, Clients, Keys                                      *int
-	Duration, Timeout, Budget                                 *time.Duration
-	Rate                                                      *float64
-	StrictFsync, AllowCrashes, Online                         *bool
-	MovingClients                                             **bool // stays nil unless the flag is given
-	Recovery                                                  *RecoveryFlags
+	target.Selection // Add leaves out --store and the flags of a running store, in which the commands differ
+
+	// The load and the faults.
+	Nodes, Clients, Keys int
+	Duration, Timeout    time.Duration
+	Rate                 float64 // operations per second; 0: no limit
+	Mix                  string  // the relative frequencies of the operations, such as "get=50,put=50"
+	MovingClients        *bool   // nil unless the flag is given
+	StrictFsync          bool    // a power failure loses file names whose directory was not synced
+	AllowCrashes         bool    // a node that exits by itself does not fail its run
+
+	// What the store must do after the last fault.
+	RecoverWithin              time.Duration // 0: the store's choice
+	AllowUnavailable, Converge bool
+	Durable                    *bool         // nil: as the store claims
+	PendingExpires             time.Duration // 0: as the cluster file says; negative: no limit
+
+	// The check of a run.
+	Model                 string // once a model program has been started, the name of its model
+	ModelCommand, Level   string
+	Oracles, MaxStaleness []string
+	Require               []string      // conditions without which a pass is vacuous
+	Allow                 []string      // the warnings that --require complete accepts
+	Budget                time.Duration // the time limit
+	Online                bool          // check during the run, and end it at the first violation
 }
 
-// Add defines the flags on fs, and returns the flag --network.
-func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
-	fs.StringVar(s.Cluster, "cluster", "", target.ClusterHelp)
-	fs.StringVar(s.Bug, "bug", "", "turn on this bug in an example store (pinyon stores NAME lists its bugs)")
-	fs.StringArrayVar(s.Options, "option", nil, "set an option of the store; repeatable")
-	target.AddServerFlag(fs, s.Server, s.Upgrades)
-	fs.StringVar(s.Target, "target", "",
+// Add defines the flags on fs, and returns the flag --network. The commands have different defaults for the nodes, the
+// duration, the rate and the timeout, so the default of each of those flags is the value that its field has already.
+func (f *SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
+	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
+	fs.StringVar(&f.Bug, "bug", "", "turn on this bug in an example store (pinyon stores NAME lists its bugs)")
+	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store; repeatable")
+	target.AddServerFlag(fs, &f.Server, &f.Upgrades)
+	fs.StringVar(&f.Adapter, "target", "",
 		"test any other store through this adapter program, which may have arguments "+
 			"(see docs/guides/writing-an-adapter.md)")
-	fs.StringVar(s.Workload, "workload", "", target.WorkloadHelp)
+	fs.StringVar(&f.Workload, "workload", "", target.WorkloadHelp)
 
-	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use N nodes (default: 3, or the store's choice)")
-	fs.IntVar(s.Clients, "clients", 0,
+	fs.IntVar(&f.Nodes, "nodes", f.Nodes, "use N nodes (default: 3, or the store's choice)")
+	fs.IntVar(&f.Clients, "clients", 0,
 		"use N clients, at least one per node (default: two per node, and at least 6 with --url)")
-	moving := fs.VarPF(optionalBool{s.MovingClients}, "moving-clients", "",
+	moving := fs.VarPF(optionalBool{&f.MovingClients}, "moving-clients", "",
 		"let clients move between the nodes, as behind a load balancer; --moving-clients=false keeps swarm from drawing that")
 	moving.NoOptDefVal = "true"
-	fs.IntVar(s.Keys, "keys", 0, "use N keys (default: 4, or the store's choice)")
-	fs.DurationVar(s.Duration, "duration", *s.Duration,
+	fs.IntVar(&f.Keys, "keys", 0, "use N keys (default: 4, or the store's choice)")
+	fs.DurationVar(&f.Duration, "duration", f.Duration,
 		"how long to apply load in a run; the default is longer for a store that fails over slowly")
-	fs.Float64Var(s.Rate, "rate", *s.Rate,
+	fs.Float64Var(&f.Rate, "rate", f.Rate,
 		"send N operations per second in a run; 0 for no limit; a store may have its own default")
-	fs.DurationVar(s.Timeout, "timeout", *s.Timeout,
+	fs.DurationVar(&f.Timeout, "timeout", f.Timeout,
 		"give up on an operation after this time, and treat its outcome as unknown (default: 1s, "+
 			"or the store's choice)")
 	// The help of these two states the default, so pflag must not append it.
 	fs.Lookup("nodes").DefValue = "0"
 	fs.Lookup("timeout").DefValue = "0s"
-	fs.StringVar(s.Mix, "mix", "", "relative frequency of operations, such as get=50,put=50")
+	fs.StringVar(&f.Mix, "mix", "", "relative frequency of operations, such as get=50,put=50")
 
 	network = AddNetworkFlag(fs)
-	fs.BoolVar(s.StrictFsync, "strict-fsync", false,
+	fs.BoolVar(&f.StrictFsync, "strict-fsync", false,
 		"in a power failure, keep only what POSIX promises (default: what ext4 keeps)")
-	fs.BoolVar(s.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
-	AddRecoveryFlags(fs, s.Recovery)
+	fs.BoolVar(&f.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
+	fs.DurationVar(&f.RecoverWithin, "recover-within", 0,
+		"require the store to serve clients again within this time after the last fault (default: 1m, "+
+			"or the store's choice)")
+	fs.BoolVar(&f.AllowUnavailable, "allow-unavailable", false,
+		"do not fail a run in which the store does not recover in time")
+	fs.BoolVar(&f.Converge, "converge", false,
+		"fail a run whose nodes still disagree after --recover-within, even if the store does not claim to converge")
+	durable := fs.VarPF(optionalBool{&f.Durable}, "durable", "",
+		"fail a run that loses acknowledged writes, whatever the store claims; with --durable=false, let it pass")
+	durable.NoOptDefVal = "true"
+	cli.AddPendingExpires(fs, &f.PendingExpires, "the cluster file")
 
-	fs.StringVar(s.Model, "model", "", "what the operations mean: a model's name or a YAML file (default: the store's claim)")
-	fs.StringVar(s.ModelCommand, "model-command", "", cli.ModelCommandHelp)
-	fs.StringVar(s.Level, "level", "", "consistency level: a name or a YAML file (default: the store's claim)")
-	fs.StringArrayVar(s.Oracles, "oracle", nil,
+	fs.StringVar(&f.Model, "model", "", "what the operations mean: a model's name or a YAML file (default: the store's claim)")
+	fs.StringVar(&f.ModelCommand, "model-command", "", cli.ModelCommandHelp)
+	fs.StringVar(&f.Level, "level", "", "consistency level: a name or a YAML file (default: the store's claim)")
+	fs.StringArrayVar(&f.Oracles, "oracle", nil,
 		"what the hints mean: an oracle's name, a YAML file, or none; repeatable (default: the store's claim)")
-	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
-	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
-	fs.StringArrayVar(s.Allow, "allow", nil, cli.AllowHelp)
-	fs.BoolVar(s.Online, "online", false,
+	fs.StringArrayVar(&f.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
+	fs.StringArrayVar(&f.Require, "require", nil, cli.RequireHelp)
+	fs.StringArrayVar(&f.Allow, "allow", nil, cli.AllowHelp)
+	fs.BoolVar(&f.Online, "online", false,
 		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
-	fs.DurationVar(s.Budget, "budget", time.Minute, "time limit for the check of a run")
+	fs.DurationVar(&f.Budget, "budget", time.Minute, "time limit for the check of a run")
 	return network
 }
 
 // ExtendHelp appends to the help of a shared flag what applies to only one command.
 func ExtendHelp(fs *pflag.FlagSet, name, text string) { fs.Lookup(name).Usage += text }
+
+// optionalBool is a boolean flag whose variable stays nil unless the flag is given.
+type optionalBool struct{ value **bool }
+
+func (b optionalBool) Type() string { return "bool" }
+
+func (b optionalBool) IsBoolFlag() bool { return true }
+
+func (b optionalBool) String() string { return strconv.FormatBool(*b.value != nil && **b.value) }
+
+func (b optionalBool) Set(text string) error {
+	value, err := strconv.ParseBool(text)
+	if err != nil {
+		return errors.New("expected true or false")
+	}
+	*b.value = &value
+	return nil
+}

@@ -73,7 +73,7 @@ func shrinkRun(
 	console.Say("shrinking %s; press Ctrl-C to keep the best schedule so far", dir)
 	result, err := harness.Shrink(original, func(s faultnet.Schedule) (bool, error) {
 		config.Schedule = &s
-		config.Duration = min(s.Duration, f.duration)
+		config.Duration = min(s.Duration, f.Duration)
 		config.Dir = filepath.Join(dir, "shrinking")
 		got, err := f.trialRun(ctx, config, open, symptom != "")
 		runs++
@@ -94,7 +94,7 @@ func shrinkRun(
 	console.Print("shrunk to   %s (was %s)\n", result, harness.DescribeFaults(original))
 	// flagsToRetype adds the flags that a repeated run does not take from run.yaml, so that the user must give them.
 	replay := cli.Command("run", dir).With("schedule", path)
-	replay = replay.With("duration", min(result.Schedule.Duration, f.duration).String())
+	replay = replay.With("duration", min(result.Schedule.Duration, f.Duration).String())
 	console.Print("replay      %s%s\n", replay, f.flagsToRetype())
 	return err
 }

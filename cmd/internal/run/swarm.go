@@ -165,7 +165,7 @@ func drawSettings(ctx context.Context, console *cli.Console, cmd *cobra.Command,
 	if f.staleness { // it needs a model with levels, as --level does
 		given.Oracles = []string{}
 	}
-	open, err := target.Resolve(ctx, console, f.Selection, f.nodes)
+	open, err := target.Resolve(ctx, console, f.Selection, f.Nodes)
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func drawSettings(ctx context.Context, console *cli.Console, cmd *cobra.Command,
 	if err := errors.Join(err, target.Close(store)); err != nil {
 		return err
 	}
-	if f.model == standInModel { // the mix depends on which operations the program calls reads, but no plan does
+	if f.Model == standInModel { // the mix depends on which operations the program calls reads, but no plan does
 		drawn.Mix = ""
 	}
 	console.Say("seed %d chooses %s", f.seed, cmp.Or(strings.Join(CommandLineOf(drawn), " "), "only the faults"))

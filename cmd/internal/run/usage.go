@@ -22,28 +22,30 @@ import (
 // says so.
 func (f *Flags) numbers() error {
 	switch {
-	case f.nodes < 1 || f.nodes > 99:
-		return cli.Usagef("--nodes %d: expected 1 to 99", f.nodes)
-	case f.clients < 0:
-		return cli.Usagef("--clients %d: must be at least one per node", f.clients)
-	case f.clients > 0 && f.clients < f.nodes:
-		return cli.Usagef("--clients %d: must be at least %d, so that each side of a partition has a client", f.clients, f.nodes)
-	case f.keys < 0 || f.keys > 10000:
-		return cli.Usagef("--keys %d: expected 1 to 10,000", f.keys)
+	case f.Nodes < 1 || f.Nodes > 99:
+		return cli.Usagef("--nodes %d: expected 1 to 99", f.Nodes)
+	case f.Clients < 0:
+		return cli.Usagef("--clients %d: must be at least one per node", f.Clients)
+	case f.Clients > 0 && f.Clients < f.Nodes:
+		return cli.Usagef("--clients %d: must be at least %d, so that each side of a partition has a client", f.Clients, f.Nodes)
+	case f.Keys < 0 || f.Keys > 10000:
+		return cli.Usagef("--keys %d: expected 1 to 10,000", f.Keys)
 	case f.values < 0:
 		return cli.Usagef("--values %d: must be positive, or 0 for unique values", f.values)
 	case f.ops < 0:
 		return cli.Usagef("--ops %d: must be positive, or 0 for no limit", f.ops)
-	case !(f.rate >= 0): // or no number
-		return cli.Usagef("--rate %g: must be positive, or 0 for no limit", f.rate)
-	case f.duration <= 0 && !f.continuous:
-		return cli.Usagef("--duration %s: must be positive, e.g. 8s", f.duration)
-	case f.timeout <= 0:
-		return cli.Usagef("--timeout %s: must be positive, e.g. 1s", f.timeout)
+	case !(f.Rate >= 0): // or no number
+		return cli.Usagef("--rate %g: must be positive, or 0 for no limit", f.Rate)
+	case f.Duration <= 0 && !f.continuous:
+		return cli.Usagef("--duration %s: must be positive, e.g. 8s", f.Duration)
+	case f.Timeout <= 0:
+		return cli.Usagef("--timeout %s: must be positive, e.g. 1s", f.Timeout)
 	case f.think < 0:
 		return cli.Usagef("--think %s: must not be negative", f.think)
-	case f.budget < 0:
-		return cli.Usagef("--budget %s: must be positive, or 0 for no limit", f.budget)
+	case f.Budget < 0:
+		return cli.Usagef("--budget %s: must be positive, or 0 for no limit", f.Budget)
+	case f.RecoverWithin < 0:
+		return cli.Usagef("--recover-within %s: must be positive, e.g. 30s", f.RecoverWithin)
 	}
 	return nil
 }
@@ -87,15 +89,15 @@ func (f *Flags) fitsAnalysis(c *harness.Config) error {
 		return nil
 	case f.staleness:
 		flag = "--staleness"
-	case f.maxStaleness != nil:
+	case f.MaxStaleness != nil:
 		flag = "--max-staleness"
-	case f.level != "":
+	case f.Level != "":
 		flag = "--level"
-	case f.oracles != nil && len(f.definitions.Oracles) > 0:
+	case f.Oracles != nil && len(f.definitions.Oracles) > 0:
 		flag = "--oracle"
-	case f.model != "" && f.model != c.Target.Claim().Model && hasReplica(c.Target):
+	case f.Model != "" && f.Model != c.Target.Claim().Model && hasReplica(c.Target):
 		return cli.Usagef(
-			"--model %s does not allow for stale reads from a replica; give only the primary's URL", f.model)
+			"--model %s does not allow for stale reads from a replica; give only the primary's URL", f.Model)
 	default:
 		return nil
 	}
@@ -119,8 +121,8 @@ func (f *Flags) fitDuration(c *harness.Config) {
 			f.keepFirstSwarm(c)
 		}
 	}
-	if d := c.FitDuration(f.duration); !f.given("duration") && d != f.duration {
-		f.duration, c.Duration, f.givenFlags = d, d, append(f.givenFlags, "duration="+d.String())
+	if d := c.FitDuration(f.Duration); !f.given("duration") && d != f.Duration {
+		f.Duration, c.Duration, f.givenFlags = d, d, append(f.givenFlags, "duration="+d.String())
 	}
 }
 
@@ -135,7 +137,7 @@ func (f *Flags) savedSchedule(c *harness.Config) *faultnet.Schedule {
 	s, err := f.scheduleOfRepeatedRun()
 	// What swarm plans depends on the claim and on the machine.
 	mayDiffer := claim.Failover != 0 || f.faults.hasSwarm()
-	if err != nil || !mayDiffer || s.Profile != f.faults.String() || s.Seed != f.seed || s.Duration != f.duration {
+	if err != nil || !mayDiffer || s.Profile != f.faults.String() || s.Seed != f.seed || s.Duration != f.Duration {
 		return nil
 	}
 	// A run without faults can always be planned, and has the same nodes, clients and services.

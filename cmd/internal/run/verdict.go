@@ -148,15 +148,15 @@ func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, di
 	f.Add(cmd)
 	_ = again(cmd, dir) // reads run.yaml, which the runs of early releases may lack
 	if o.Checker.Require == nil {
-		o.Checker.Require = f.require
+		o.Checker.Require = f.Require
 	}
-	o.Checker.Allow = slices.Concat(f.allow, o.Checker.Allow)
+	o.Checker.Allow = slices.Concat(f.Allow, o.Checker.Allow)
 	if o.Checker.Oracles == nil {
 		o.Checker.Oracles = f.checkOptions().Oracles
 	}
 	given, _ := commandline.Given(ctx)
 	if cmd.Flags().Changed("budget") && !given.Has("budget") {
-		o.Checker.Budget = cli.TimeLimit(f.budget)
+		o.Checker.Budget = cli.TimeLimit(f.Budget)
 	}
 	ofRun := o.Checker
 	o.Checker.Allow = remark.AndQuestions(ofRun.Allow)

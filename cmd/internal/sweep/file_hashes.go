@@ -62,7 +62,7 @@ func (opts *Options) markOutputs(console *cli.Console) {
 // hashAdapterFiles hashes the files that --target and --option name.
 func (opts *Options) hashAdapterFiles() fileHashes {
 	hashes := fileHashes{}
-	hashes.addCommand(opts.Target)
+	hashes.addCommand(opts.Adapter)
 	for _, option := range opts.StoreOptions {
 		hashes.addValueOf(option)
 	}

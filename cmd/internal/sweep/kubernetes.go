@@ -214,9 +214,9 @@ func validateForImage(ctx context.Context, console *cli.Console, opts Options) e
 		return isReal
 	})
 	switch {
-	case opts.Target != "" && opts.Stores == nil:
+	case opts.Adapter != "" && opts.Stores == nil:
 		opts.Stores = []string{"target"} // a placeholder: only the adapter knows the name of its store
-	case opts.Target != "" || opts.Stores == nil || len(examples.Stores) == len(opts.Stores):
+	case opts.Adapter != "" || opts.Stores == nil || len(examples.Stores) == len(opts.Stores):
 		// Either all stores are example stores, or the flags are wrong in a way that resolveStores reports.
 		if err := resolveStores(ctx, console, &opts); err != nil {
 			return err

@@ -28,38 +28,12 @@ type Options struct {
 	Faults []string // each a profile or an action, or several joined by "+"; or "all"
 	Seeds  string   // FROM-TO, or a single seed; "": see seedRange
 
-	// The store.
-	Target, Server, Workload, Bug string   // an adapter, a server program, a kind of load, a bug of an example store
-	StoreOptions                  []string // --option, each NAME=VALUE
-	Upgrades                      []string // the values of --server after the first
-	Nodes                         int
-	Cluster                       string // a cluster file, or the name of one that comes with Pinyon
-	ClusterSHA256                 string // the hash of that file; Run sets it, or checks it if it was given
-	Network                       string // "proxies", "private", or "" for the store's default
+	run.SharedFlags
+	ClusterSHA256 string // the hash of the cluster file; Run sets it, or checks it if it was given
+	Network       string // "proxies", "private", or "" for the store's default
+	Shrink        bool   // afterwards, search for fewer faults that still cause a violation
 
-	// The load and the faults.
-	Clients, Keys     int
-	Rate              float64 // operations per second; 0: no limit
-	Mix               string  // the relative frequencies of the operations, such as "get=50,put=50"
-	Duration, Timeout time.Duration
-	AllowCrashes      bool  // a node that exits by itself does not fail its run
-	MovingClients     *bool // nil unless the flag is given
-	StrictFsync       bool  // a power failure loses file names whose directory was not synced
-	run.RecoveryFlags
-
-	// The check of each run.
-	Model        string // with a model program, Run sets it to the name of that model
-	ModelCommand string
-	Oracles      []string // --oracle
-	MaxStaleness []string
-	Level        string
-	Require      []string      // conditions without which a pass is vacuous
-	Allow        []string      // the warnings that --require complete accepts
-	Budget       time.Duration // its time limit
-	Online       bool          // check during the run, and end it at the first violation
-	Shrink       bool          // afterwards, search for fewer faults that still cause a violation
-
-	modelProgram  string   // its command line, from --model-command or the cluster file
+	modelProgram  string   // the command line of the model program, from --model-command or the cluster file
 	clusterAllows []string // the warnings that the cluster file adds to Allow
 
 	// The sweep as a whole.
@@ -191,7 +165,7 @@ func (opts *Options) validateFaults(combination string) error {
 			claims = append(claims, opened.Claim())
 		} else if store, ok := catalog.Lookup(name); ok { // --on kubernetes opens no real store
 			claims = append(claims, harness.Claim{Actions: store.Actions})
-		} else if opts.Target != "" {
+		} else if opts.Adapter != "" {
 			return nil // only the adapter in the image knows its actions
 		}
 	}

@@ -21,7 +21,8 @@ func TestSweepPageSaysHowToRecordAgain(t *testing.T) {
 	dir := t.TempDir()
 	r.Report.Path = filepath.Join(dir, "history.jsonl")
 	a := &cli.Console{Stderr: t.Output()}
-	saveRunReport(a, &Options{Rate: 500, Duration: time.Second}, harness.Case{Store: "kvsplit", Faults: "halves", Seed: 3, Level: "sequential"}, r)
+	opts := &Options{SharedFlags: run.SharedFlags{Rate: 500, Duration: time.Second}}
+	saveRunReport(a, opts, harness.Case{Store: "kvsplit", Faults: "halves", Seed: 3, Level: "sequential"}, r)
 	page, err := os.ReadFile(filepath.Join(dir, run.PageFile))
 	want := ">pinyon run --store kvsplit --faults halves --seed 3 --rate 500 --duration 1s --level sequential --oracle none<"
 	if !strings.Contains(string(page), want) {

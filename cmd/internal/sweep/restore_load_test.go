@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"testing"
 
+	"pinyon/cmd/internal/run"
 	"pinyon/harness"
 )
 
@@ -13,10 +14,12 @@ func TestARecordedLoadNeverOverridesAFlag(t *testing.T) {
 	recorded.Faults = "kill"
 	recorded.Options = map[string]string{"command": "false"}
 	allFlags := Options{
-		Nodes: 3, Clients: 4, Keys: 1, RateGiven: true, DurationGiven: true, Mix: "read=1", MovingClients: new(false),
+		SharedFlags: run.SharedFlags{Nodes: 3, Clients: 4, Keys: 1, Mix: "read=1", MovingClients: new(false)},
+		RateGiven:   true, DurationGiven: true,
 	}
 	onlySizes := harness.Draw{Nodes: 5, Clients: 9, Keys: 7, Rate: 1e6, Duration: 1}
-	for opts, want := range map[*Options]harness.Draw{{}: load, &allFlags: {}, {Level: "causal"}: onlySizes} {
+	causal := Options{SharedFlags: run.SharedFlags{Level: "causal"}}
+	for opts, want := range map[*Options]harness.Draw{{}: load, &allFlags: {}, &causal: onlySizes} {
 		var drawn harness.Draw
 		opts.restoreLoad(&drawn, &recorded)
 		if !reflect.DeepEqual(drawn, want) {

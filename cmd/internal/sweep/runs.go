@@ -27,10 +27,10 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 			flags = append(flags, fmt.Sprint(name, "=", value))
 		}
 	}
-	add("store", c.Store, opts.Target == "" && opts.Cluster == "")
+	add("store", c.Store, opts.Adapter == "" && opts.Cluster == "")
 	add("cluster", opts.Cluster, opts.Cluster != "")
 	add("network", opts.Network, opts.Network != "")
-	add("target", opts.Target, opts.Target != "")
+	add("target", opts.Adapter, opts.Adapter != "")
 	add("server", opts.Server, opts.Server != "")
 	for _, program := range opts.Upgrades {
 		add("server", program, true)

@@ -221,7 +221,7 @@ func (opts *Options) settings() sweepSettings {
 		Duration:     opts.Duration.String(),
 		Rate:         opts.Rate,
 		Mix:          opts.parsedMix.String(),
-		Target:       opts.Target,
+		Target:       opts.Adapter,
 		Server:       opts.Server,
 		Workload:     opts.Workload,
 		Nodes:        opts.Nodes,

@@ -34,7 +34,7 @@ const ClusterSHA256Flag = "cluster-sha256"
 // every example store that is meant to be correct and has the workload. The name of a store behind --target
 // comes from its adapter, and with --cluster from the cluster file.
 func resolveStores(ctx context.Context, console *cli.Console, opts *Options) error {
-	hasUnnamedStore := opts.Target != "" || opts.Cluster != ""
+	hasUnnamedStore := opts.Adapter != "" || opts.Cluster != ""
 	switch {
 	case (len(opts.Stores) > 0) == hasUnnamedStore: // both or neither
 		return cli.Usagef("specify one of --store NAME,... (pinyon stores lists them), --store all, " +
@@ -80,15 +80,7 @@ func resolveStores(ctx context.Context, console *cli.Console, opts *Options) err
 // selectStore returns the flags that choose a store, except for its name. It reads the cluster file, which all runs
 // then share, and sets opts.ClusterSHA256 and opts.privateNetwork. It also starts the model program, if any.
 func (opts *Options) selectStore(console *cli.Console) (selection target.Selection, err error) {
-	selection = target.Selection{
-		Cluster:      opts.Cluster,
-		Bug:          opts.Bug,
-		Adapter:      opts.Target,
-		Server:       opts.Server,
-		Upgrades:     opts.Upgrades,
-		Workload:     opts.Workload,
-		StoreOptions: opts.StoreOptions,
-	}
+	selection = opts.Selection
 	var file *target.Cluster
 	if opts.Cluster != "" {
 		if file, err = selection.LoadCluster(); err != nil {

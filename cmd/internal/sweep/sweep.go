@@ -25,10 +25,7 @@ import (
 // directory, must have been called. An unfinished sweep in opts.Out is resumed. The error
 // carries the exit status.
 func Run(ctx context.Context, console *cli.Console, opts *Options) error {
-	if err := opts.validateLoad(); err != nil {
-		return err
-	}
-	if err := cmp.Or(opts.ValidateRecovery(), opts.validateTimeLimit()); err != nil {
+	if err := cmp.Or(opts.validateLoad(), opts.validateTimeLimit()); err != nil {
 		return err
 	}
 	if opts.On == "kubernetes" {
@@ -143,16 +140,7 @@ func hasPowerFailure(r harness.CaseResult) bool {
 
 // validateLoad refuses numbers that "pinyon run" would refuse, and parses the mix of operations.
 func (opts *Options) validateLoad() (err error) {
-	// Where zero leaves the choice to the store, the usual default stands in for that choice.
-	load := harness.Config{
-		Nodes:    cmp.Or(opts.Nodes, run.DefaultNodes),
-		Clients:  opts.Clients,
-		Keys:     opts.Keys,
-		Rate:     opts.Rate,
-		Duration: opts.Duration,
-		Timeout:  cmp.Or(opts.Timeout, time.Second),
-	}
-	if err := run.ValidateLoad(load, opts.Budget); err != nil {
+	if err := run.ValidateLoad(opts.SharedFlags); err != nil {
 		return err
 	}
 	if opts.Mix != "" {
