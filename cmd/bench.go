@@ -120,9 +120,9 @@ func (a *app) benchCommand() *cobra.Command {
 func (f *benchCommandFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.Level, "level", "",
+	fs.StringVar(&f.readFlags.options.Level, "level", "",
 		"with hints FILE: check this level, a name or a YAML file (default: as in pinyon check)")
-	fs.StringArrayVar(&f.Oracles, "oracle", nil,
+	fs.StringArrayVar(&f.readFlags.options.Oracles, "oracle", nil,
 		"with hints FILE: read the hints with this oracle, a name or a YAML file; "+
 			"repeatable (default: from the header)")
 	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, "with hints FILE: "+cli.MaxStalenessHelp)
@@ -181,7 +181,7 @@ func (f *benchCommandFlags) hintFiles(
 	case files != nil && rest == nil && slices.ContainsFunc([]string{"only", "long", "record", "record-for"}, cmd.Flags().Changed):
 		err = cli.Usagef("--only, --long, --record and --record-for apply to the built-in histories, " +
 			"so they cannot be used with a file")
-	case f.Level == cli.AllLevels:
+	case f.readFlags.options.Level == cli.AllLevels:
 		err = cli.Usagef("--level %s cannot be measured; name one level", cli.AllLevels)
 	default:
 		err = f.readFlags.parse(console, cmd)

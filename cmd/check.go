@@ -14,30 +14,18 @@ import (
 	"pinyon/consistency/report/page"
 )
 
-// checkFlags are the flags of check beside those of reading.
+// checkFlags are the flags of check beside those of reading. A flag that needs no conversion is bound to its field in
+// readFlags.options.
 type checkFlags struct {
 	readFlags
 	check.Options
-	level     string
-	maxStale  []string
-	staleness bool
-	require   []string
-	allow     []string
-	oracles   []string
-	split     *cli.Choice
-	engine    *cli.Choice
-	expect    *cli.Choice
-	color     *cli.Choice
-	key       string
-	budget    time.Duration
-	maxStates int64
-	maxMemory string
-	memory    int64 // of maxMemory; 0: the default
-	workers   int
-	failFast  bool
-	anomalies bool
-	debug     bool
-	dryRun    bool
+	maxStale      []string
+	split, engine *cli.Choice
+	expect, color *cli.Choice
+	key           string
+	budget        time.Duration
+	maxMemory     string
+	dryRun        bool
 }
 
 // verdictFlags are the flags of check that are about the search or its verdict, of which a dry run has neither.
@@ -112,18 +100,19 @@ Before you trust the verdict on a new kind of log, run the same command with
 
 func (f *checkFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
+	o := &f.options
 	fs.SortFlags = false
 	f.readFlags.add(cmd)
-	fs.StringVar(&f.level, "level", "", "consistency level: a name from pinyon levels, a YAML file, "+
+	fs.StringVar(&o.Level, "level", "", "consistency level: a name from pinyon levels, a YAML file, "+
 		"or all (default: from the file's header or the Jepsen directory, otherwise linearizable, "+
 		"or a weaker level if the history has no times)")
-	fs.StringArrayVar(&f.oracles, "oracle", nil,
+	fs.StringArrayVar(&o.Oracles, "oracle", nil,
 		"use the store's hints, such as log indexes, to order operations: a name from pinyon oracles, a YAML file, "+
 			"or none; repeatable (default: from the header; if it names none, a check of staleness infers one)")
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
-	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
-	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)
-	fs.StringArrayVar(&f.allow, "allow", nil, cli.AllowHelp)
+	fs.BoolVar(&o.Staleness, "staleness", false, cli.StalenessHelp)
+	fs.StringArrayVar(&o.Require, "require", nil, cli.RequireHelp)
+	fs.StringArrayVar(&o.Allow, "allow", nil, cli.AllowHelp)
 	f.split = cli.AddChoice(fs, "split", "auto",
 		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this key")
@@ -133,17 +122,17 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 		"auto", "search", "wing-gong", "brute")
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout,
 		"time limit for each file, or for each level with --level all; 0 for no limit")
-	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")
+	fs.Int64Var(&o.MaxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")
 	fs.StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
-	fs.IntVar(&f.workers, "workers", 0, "check N keys in parallel (default: one per CPU)")
-	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
+	fs.IntVar(&o.Workers, "workers", 0, "check N keys in parallel (default: one per CPU)")
+	fs.BoolVar(&o.FailFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
 	f.expect = cli.AddChoice(fs, "expect", "",
 		"exit with 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")
 	fs.StringVar(&f.HTML, "html", "",
 		"write an HTML report to FILE; with several histories, FILE is a directory for their reports and an index")
 	fs.BoolVar(&f.JSON, "json", false, "print the results as one JSON document")
 	fs.StringVar(&f.JUnit, "junit", "", "also write the verdicts to FILE as JUnit XML")
-	fs.BoolVar(&f.anomalies, "anomalies", false,
+	fs.BoolVar(&o.Anomalies, "anomalies", false,
 		"for transactions, also count all anomalies by kind; -v lists each one")
 	fs.BoolVar(&f.Explain, "explain", false, "for a violation, show why none of the remaining operations can come next")
 	fs.BoolVarP(&f.Verbose, "verbose", "v", false,
@@ -153,7 +142,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.Proof, "proof", "", "write a proof of the verdict to FILE, for pinyon verify")
 	fs.StringVar(&f.Counterexample, "counterexample", "",
 		"write a small counterexample for the first violation to FILE, as a history that can be checked")
-	fs.BoolVar(&f.debug, "debug", false,
+	fs.BoolVar(&o.Debug, "debug", false,
 		"for a custom model, verify that its steps do not modify the state that they are given; "+
 			"for a model program, show its standard error and ask for each step twice")
 }
@@ -167,32 +156,29 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 		o.Key = &f.key
 	}
 	switch {
-	case cmd.Flags().Changed("level") && f.level == "":
+	case cmd.Flags().Changed("level") && o.Level == "":
 		return cli.Usagef("--level is empty; omit it to use the history's level")
 	case f.Proof != "" && o.Key != nil:
 		return cli.Usagef("--proof needs the whole history; it cannot be used with --key")
-	case f.Proof != "" && f.failFast:
+	case f.Proof != "" && o.FailFast:
 		return cli.Usagef("--proof needs every key; it cannot be used with --fail-fast")
 	case f.Proof != "" && f.Follow:
 		return cli.Usagef("--proof needs the finished history; it cannot be used with --follow")
-	case f.Quiet && f.staleness && !f.JSON && f.HTML == "":
+	case f.Quiet && o.Staleness && !f.JSON && f.HTML == "":
 		return cli.Usagef(
 			"--quiet would hide the measurements of --staleness; leave out one of the two, or add --json or --html")
 	case f.Quiet && (f.Verbose || f.Explain):
 		return cli.Usagef("--quiet cannot be used with --verbose or --explain")
-	case f.budget < 0 || f.maxStates < 0 || f.workers < 0:
+	case f.budget < 0 || o.MaxStates < 0 || o.Workers < 0:
 		return cli.Usagef("--budget, --max-states and --workers cannot be negative")
 	}
 	var err error
-	if f.memory, err = parseMaxMemory(f.maxMemory); err != nil {
+	if o.MaxMemory, err = parseMaxMemory(f.maxMemory); err != nil {
 		return err
 	}
-	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.Value, f.split.Value == "never", f.failFast
-	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = cli.TimeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
-	o.Require = f.require
-	o.Allow = f.allow
-	o.Anomalies = f.anomalies
-	o.Staleness = f.staleness
+	o.Engine = f.engine.Value
+	o.NoSplit = f.split.Value == "never"
+	o.Budget = cli.TimeLimit(f.budget)
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStale); err != nil {
 		return err
 	}

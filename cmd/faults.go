@@ -150,11 +150,7 @@ func (a *app) faultsOfStore(
 	if config.Upgrades, err = store.ResolveUpgrades(); err != nil {
 		return list, err
 	}
-	open, err := target.Resolve(ctx, a.Console, store, cmp.Or(nodes, run.DefaultNodes))
-	if err != nil {
-		return list, err
-	}
-	if config.Target, err = open(ctx); err != nil {
+	if config.Target, err = target.Open(ctx, a.Console, store, cmp.Or(nodes, run.DefaultNodes)); err != nil {
 		return list, err
 	}
 	defer func() { err = errors.Join(err, target.Close(config.Target)) }()

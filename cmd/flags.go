@@ -23,22 +23,18 @@ import (
 // readFlags holds the flags for reading a history; add has the help text of each. Where a flag is left empty,
 // the setting comes from the history's header, or else from the defaults of its format, or else from the model.
 type readFlags struct {
-	format, init   string
+	init           string
 	model          modelFlag
 	modelCommand   string
-	ignore         []string
 	answers        []string
-	together       bool   // all files are parts of one history
-	mapping        string // --map
+	together       bool // all files are parts of one history
 	keyed, numeric *cli.Choice
 	nilRead, ties  *cli.Choice
 	order, failCas *cli.Choice
 	sessions       *cli.Choice
 	clockError     string
-	pendingExpires time.Duration
-	strict, async  bool
 
-	options pinyon.Options // the result of parse
+	options pinyon.Options // has the other flags, and parse completes it from those above
 }
 
 // add defines the flags on cmd, and binds them to f.
@@ -50,9 +46,9 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.modelCommand, "model-command", "", cli.ModelCommandHelp)
 	fs.BoolVar(&f.together, "together", false,
 		"merge the files into one history, as for the logs of several nodes of one run")
-	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these names, separated by commas")
-	fs.StringVar(&f.format, "format", "", "file format: a name from pinyon help formats (default: detected)")
-	cli.AddJoined(fs, &f.mapping, "map",
+	fs.StringSliceVar(&f.options.Ignore, "ignore", nil, "leave out the operations with these names, separated by commas")
+	fs.StringVar(&f.options.Format, "format", "", "file format: a name from pinyon help formats (default: detected)")
+	cli.AddJoined(fs, &f.options.Map, "map",
 		"say which columns of a table hold what; in most formats, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	f.keyed = cli.AddChoice(fs, "keyed", "auto",
@@ -80,13 +76,13 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"how to compare numbers such as 1 and 1.0 (exact tells them apart, equal does not)", "exact", "equal")
 	fs.StringVar(&f.clockError, "clock-error", "",
 		"assume that two clocks differ, or one steps back, by at most this much, such as 5ms")
-	cli.AddPendingExpires(fs, &f.pendingExpires, "the header")
+	cli.AddPendingExpires(fs, &f.options.PendingExpires, "the header")
 	f.sessions = cli.AddChoice(fs, "sessions", "",
 		"whose calls form a session (with process, the default, a timeout ends the session; "+
 			"with client, the session goes on)",
 		"client", "process")
-	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
-	fs.BoolVar(&f.strict, "strict", false,
+	fs.BoolVar(&f.options.Async, "async", false, "allow a client to have several calls in flight at once")
+	fs.BoolVar(&f.options.Strict, "strict", false,
 		"reject a history in which a process continues after an operation with an unknown outcome")
 }
 
@@ -132,12 +128,15 @@ func initialValue(text string) (history.Value, error) {
 // parse validates the flags, and sets f.options from them. It starts the program of --model-command.
 func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) {
 	o := &f.options
-	*o = pinyon.Options{
-		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
-		Format: f.format, Map: f.mapping, Keyed: f.keyed.Value, Order: f.order.Value, Strict: f.strict, Async: f.async,
-		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.Value, FailCas: f.failCas.Value, Ties: f.ties.Value,
-		Answers: strings.Join(f.answers, ","), PendingExpires: f.pendingExpires, Sessions: f.sessions.Value,
-	}
+	o.Stdin = cmd.InOrStdin()
+	o.InitUnknown = f.init == "unknown"
+	o.Answers = strings.Join(f.answers, ",")
+	o.Keyed = f.keyed.Value
+	o.Order = f.order.Value
+	o.NilRead = f.nilRead.Value
+	o.FailCas = f.failCas.Value
+	o.Ties = f.ties.Value
+	o.Sessions = f.sessions.Value
 	// The default "exact" is not passed on, because "pinyon verify" would let it override the proof's own setting.
 	if f.numeric.Value == "equal" {
 		o.Numeric = f.numeric.Value
@@ -157,8 +156,7 @@ func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) 
 	if cmd.Flags().Changed("model-command") && f.modelCommand == "" { // as from an unset shell variable
 		return cli.Usagef("--model-command is empty")
 	}
-	debug, _ := cmd.Flags().GetBool("debug") // only some commands have that flag
-	o.Model, err = console.StartModel(o.Model, f.modelCommand, debug)
+	o.Model, err = console.StartModel(f.model.String(), f.modelCommand, o.Debug)
 	return err
 }
 

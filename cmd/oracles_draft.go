@@ -25,9 +25,7 @@ type draftFlags struct {
 	// readFlags are the flags for reading a history. Its method parse turns them into its field options.
 	readFlags
 	suggest, try string // the path of the history; exactly one of the two must be set
-	level        string
 	maxStaleness []string
-	allow        []string
 	budget       time.Duration
 }
 
@@ -35,10 +33,10 @@ func (f *draftFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.StringVar(&f.suggest, "suggest", "", "print a draft of an oracle, inferred from this history of a correct run")
 	fs.StringVar(&f.try, "try", "", "show how many operations each rule of the oracle orders in this history")
-	fs.StringVar(&f.level, "level", "",
+	fs.StringVar(&f.options.Level, "level", "",
 		"consistency level of the history: a name or a YAML file (default: as for check)")
 	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
-	fs.StringArrayVar(&f.allow, "allow", nil, cli.AllowHelp)
+	fs.StringArrayVar(&f.options.Allow, "allow", nil, cli.AllowHelp)
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
 	f.readFlags.add(cmd)
 }
@@ -53,8 +51,6 @@ func (a *app) draft(cmd *cobra.Command, f *draftFlags, names []string) (err erro
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStaleness); err != nil {
 		return err
 	}
-	o.Level = f.level
-	o.Allow = f.allow
 	// TimeLimit keeps the flag's meaning of 0, which is no limit.
 	o.Budget = cli.TimeLimit(f.budget)
 	if f.try != "" && len(names) > 0 {
@@ -71,7 +67,7 @@ func (a *app) draft(cmd *cobra.Command, f *draftFlags, names []string) (err erro
 	case len(names) > 0 && !f.together:
 		return cli.Usagef("unexpected argument %q; --suggest and --try take one history, "+
 			"or with --together the files of one", names[0])
-	case f.level == cli.AllLevels:
+	case o.Level == cli.AllLevels:
 		return cli.Usagef("--suggest and --try take one level; pinyon check --level all finds those that hold")
 	case f.budget < 0:
 		return cli.Usagef("--budget cannot be negative")

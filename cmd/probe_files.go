@@ -59,7 +59,7 @@ func (f *probeFlags) selectionForFiles() (target.Selection, error) {
 	}
 	options, err := cli.ParsePairs("--option", f.StoreOptions)
 	if err != nil {
-		return selection, cli.Usagef("%v", err)
+		return selection, err
 	}
 	if _, err := fsadapter.Wait(options); err != nil {
 		return selection, cli.Usagef("--option: %v", err)

@@ -111,7 +111,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	if err := f.CheckOutputs(dirs); err != nil {
 		return err
 	}
-	defer check.LimitMemory(f.memory)()
+	defer check.LimitMemory(f.options.MaxMemory)()
 	var ins []report.Input
 	code := cli.ExitConsistent
 	for i, dir := range dirs {

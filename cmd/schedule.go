@@ -135,12 +135,7 @@ func (a *app) printScheduleOfRun(cmd *cobra.Command, faults []string) error {
 		if !given(name) { // the store or the seed may choose another default than this command's
 			continue
 		}
-		value := cmd.Flags().Lookup(name).Value
-		values := []string{value.String()}
-		if list, repeatable := value.(pflag.SliceValue); repeatable {
-			values = list.GetSlice()
-		}
-		for _, text := range values {
+		for _, text := range cli.Values(cmd.Flag(name)) {
 			flags = append(flags, name+"="+text)
 		}
 	}

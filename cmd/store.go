@@ -55,11 +55,11 @@ standard input closes or it is interrupted.`,
 func (f *storeFlags) run(ctx context.Context, s kvstores.Store, in io.Reader, out, log io.Writer) error {
 	peers, err := cli.ParsePairs("--peer", f.peers)
 	if err != nil {
-		return &cli.Status{Code: cli.ExitUsage, Err: err}
+		return err
 	}
 	options, err := cli.ParsePairs("--option", f.options)
 	if err != nil {
-		return &cli.Status{Code: cli.ExitUsage, Err: err}
+		return err
 	}
 	nodes := slices.AppendSeq([]string{f.id}, maps.Keys(peers))
 	slices.Sort(nodes)

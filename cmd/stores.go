@@ -145,11 +145,7 @@ func (a *app) describeRealStore(s catalog.Store) {
 // describeTarget starts the adapter with the given command line, and prints the claim and the options that it
 // reports.
 func (a *app) describeTarget(ctx context.Context, program string) error {
-	open, err := target.Resolve(ctx, a.Console, target.Selection{Adapter: program}, 0) // no nodes are started
-	if err != nil {
-		return err
-	}
-	t, err := open(ctx)
+	t, err := target.Open(ctx, a.Console, target.Selection{Adapter: program}, 0) // no nodes are started
 	if err != nil {
 		return err
 	}

@@ -157,11 +157,7 @@ func taskArguments(cmd *cobra.Command) []string {
 		if !f.Changed || slices.Contains(notForTasks, f.Name) {
 			continue
 		}
-		values := []string{f.Value.String()}
-		if list, ok := f.Value.(pflag.SliceValue); ok {
-			values = list.GetSlice()
-		}
-		for _, v := range values {
+		for _, v := range cli.Values(f) {
 			arguments = append(arguments, "--"+f.Name+"="+v)
 		}
 	}

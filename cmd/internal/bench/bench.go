@@ -43,9 +43,7 @@ type Options struct {
 	Long      bool          // the same, with the paper's loads and its long recordings
 
 	// For the hints suite on the user's own history, as in "pinyon check".
-	Read    pinyon.Options // how to read the history, and any bound on staleness
-	Level   string
-	Oracles []string
+	Read pinyon.Options // how to read the history, and its level, oracles and bound on staleness
 	// Question has the flags that the user gave for reading and checking a history, without those for measuring.
 	Question commandline.Line
 

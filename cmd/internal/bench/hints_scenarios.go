@@ -249,8 +249,6 @@ func (r *runner) recordTo(ctx context.Context, config harness.Config, path strin
 // copy without any flag. The result's Definitions are the model, level and oracles that the check used.
 func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario, err error) {
 	o := r.flags.Read
-	o.Level = r.flags.Level
-	o.Oracles = r.flags.Oracles
 	o.Budget = r.flags.Budget
 	o.Allow = remark.AllWarnings() // an incomplete check can still be timed
 	files := append([]string{path}, o.Together...)

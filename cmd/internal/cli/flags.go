@@ -140,7 +140,7 @@ func ParsePairs(flag string, list []string) (map[string]string, error) {
 	for _, text := range list {
 		name, value, ok := strings.Cut(text, "=")
 		if _, twice := m[name]; !ok || name == "" || twice {
-			return nil, fmt.Errorf("%s %q: expected NAME=VALUE with a unique name", flag, text)
+			return nil, Usagef("%s %q: expected NAME=VALUE with a unique name", flag, text)
 		}
 		m[name] = value
 	}

@@ -33,7 +33,7 @@ func Given(cmd *cobra.Command) commandline.Line {
 
 // Values returns the value of a flag, or each of them if it may be repeated.
 func Values(f *pflag.Flag) []string {
-	if list, isList := f.Value.(pflag.SliceValue); isList {
+	if list, isList := f.Value.(cobra.SliceValue); isList {
 		return list.GetSlice()
 	}
 	return []string{f.Value.String()}

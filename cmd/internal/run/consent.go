@@ -18,6 +18,7 @@ import (
 	"golang.org/x/term"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -42,8 +43,8 @@ func confirmInheritedFlags(
 		}
 		console.Say("the earlier run %s decides what is started: %s", earlier, asTyped(withoutSecrets([]string{flag})[0]))
 		name, _, _ := strings.Cut(flag, "=")
-		if !isOwnFlag(runYAMLOf(earlier), flag) && !slices.Contains(unconfirmed, name) {
-			unconfirmed = append(unconfirmed, name)
+		if !isOwnFlag(runYAMLOf(earlier), flag) {
+			unconfirmed = algo.AppendNew(unconfirmed, name)
 		}
 	}
 	// Pinyon never records --out, so somebody has added it to run.yaml by hand.

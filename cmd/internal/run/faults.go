@@ -15,22 +15,16 @@ import (
 	"pinyon/harness"
 )
 
-// faultsFlag holds the values of --faults as they were given. It implements pflag.SliceValue.
+// faultsFlag holds the values of --faults as they were given. It implements pflag.Value and cobra.SliceValue.
 type faultsFlag []string
 
 func (f *faultsFlag) String() string { return cmp.Or(strings.Join(*f, ","), "none") }
 func (f *faultsFlag) Type() string   { return "string" }
 
-func (f *faultsFlag) Set(value string) error { return f.Append(value) }
-func (f *faultsFlag) GetSlice() []string     { return *f }
+func (f *faultsFlag) GetSlice() []string { return *f }
 
-func (f *faultsFlag) Append(value string) error {
+func (f *faultsFlag) Set(value string) error {
 	*f = append(*f, value)
-	return nil
-}
-
-func (f *faultsFlag) Replace(values []string) error {
-	*f = values
 	return nil
 }
 

@@ -95,6 +95,14 @@ func (f *Flags) Add(cmd *cobra.Command) {
 		"vacuous")
 }
 
+// newFlags returns the default flags of a run, with a command that is never executed, and only parses values into them.
+func newFlags() (*Flags, *cobra.Command) {
+	f := &Flags{}
+	cmd := &cobra.Command{}
+	f.Add(cmd)
+	return f, cmd
+}
+
 // flagsToRecord returns the flags that are set on cmd, each NAME=VALUE, for run.yaml. It leaves out the flags
 // that say only what to do with the results, so that a repetition does not inherit them.
 func flagsToRecord(cmd *cobra.Command) (list []string) {
@@ -200,7 +208,7 @@ func (f *Flags) deferToClaim(c *harness.Config) {
 
 // loadSchedule reads a schedule from a file, or from the directory of a run.
 func loadSchedule(path string) (*faultnet.Schedule, error) {
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
+	if cli.IsDir(path) {
 		path = filepath.Join(path, "schedule.jsonl")
 	}
 	file, err := os.Open(path)

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report/page"
 	"pinyon/harness"
@@ -23,8 +21,7 @@ func About(dir string, flags ...string) (o page.Options) {
 		return o
 	}
 	o.Timeline = harness.ReadTimeline(dir)
-	f, cmd := &Flags{}, &cobra.Command{}
-	f.Add(cmd)
+	f, cmd := newFlags()
 	for _, flag := range withoutSecrets(flags) {
 		if name, value, _ := strings.Cut(flag, "="); value != cmd.Flag(name).DefValue {
 			_ = cmd.Flags().Set(name, value) // a sweep has accepted it

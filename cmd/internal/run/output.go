@@ -3,7 +3,6 @@ package run
 // This file implements --json and --verbose.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -73,7 +72,7 @@ func (f *Flags) saySettings(console *cli.Console, config harness.Config, isSet f
 		saySetting(console, setting)
 	}
 
-	faults := harness.Setting{Name: "faults", Value: cmp.Or(f.faults.String(), "none"), Source: sourceOfFlag("faults")}
+	faults := harness.Setting{Name: "faults", Value: f.faults.String(), Source: sourceOfFlag("faults")}
 	if f.schedule != "" {
 		faults.Value = "those of " + f.schedule
 		faults.Source = sourceOfFlag("schedule")

@@ -7,8 +7,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/spf13/cobra"
-
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
 	"pinyon/faultnet"
@@ -19,9 +17,7 @@ import (
 // PlanSchedule returns the schedule that "pinyon run" would use with the given flags, each NAME=VALUE. It starts the
 // store's adapter to learn the claim, but starts no node.
 func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ *faultnet.Schedule, err error) {
-	f := &Flags{}
-	cmd := &cobra.Command{} // never executed; it only parses the flags into f
-	f.Add(cmd)
+	f, cmd := newFlags()
 	if err := setFlags(cmd, flags); err != nil {
 		return nil, cli.Usagef("%v", err)
 	}
@@ -44,11 +40,7 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 	if err != nil {
 		return nil, err
 	}
-	open, err := target.Resolve(ctx, console, f.Selection, f.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	if config.Target, err = open(ctx); err != nil {
+	if config.Target, err = target.Open(ctx, console, f.Selection, f.Nodes); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, target.Close(config.Target)) }()

@@ -85,9 +85,7 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 
 // recordedFlags returns the flags in the run.yaml of an earlier run.
 func recordedFlags(earlier string) (*Flags, error) {
-	f := &Flags{}
-	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
-	f.Add(cmd)
+	f, cmd := newFlags()
 	err := again(cmd, earlier)
 	f.givenFlags = flagsToRecord(cmd)
 	return f, err

@@ -13,8 +13,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
@@ -48,9 +46,7 @@ func Shrink(ctx context.Context, console *cli.Console, dir string, flags []strin
 func shrinkRun(
 	ctx context.Context, console *cli.Console, dir string, flags []string, open target.Opener, symptom string,
 ) error {
-	f := &Flags{}
-	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
-	f.Add(cmd)
+	f, cmd := newFlags()
 	for _, flag := range flags {
 		name, value, _ := strings.Cut(flag, "=")
 		// inRun replaces the name of a model, level, oracle or schedule file by the path of its copy in dir.

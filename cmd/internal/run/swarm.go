@@ -51,11 +51,7 @@ func Draw(
 	}
 
 	// The load must suit the claim that the store makes with this workload and these options.
-	open, err := ResolveDrawn(ctx, console, store, given.Nodes, drawn)
-	if err != nil {
-		return nil, err
-	}
-	if given.Target, err = open(ctx); err != nil {
+	if given.Target, err = OpenDrawn(ctx, console, store, given.Nodes, drawn); err != nil {
 		return nil, err
 	}
 	load := given.SwarmLoad()
@@ -84,13 +80,13 @@ func setsOption(name string) func(option string) bool {
 	return func(option string) bool { return strings.HasPrefix(option, name+"=") }
 }
 
-// ResolveDrawn is target.Resolve with the workload and the options that were drawn. nodes is 0 unless the user gave it.
-func ResolveDrawn(
+// OpenDrawn is target.Open with the workload and the options that were drawn. nodes is 0 unless the user gave it.
+func OpenDrawn(
 	ctx context.Context, console *cli.Console, store target.Selection, nodes int, drawn *harness.Draw,
-) (target.Opener, error) {
+) (harness.Target, error) {
 	store.Workload = cmp.Or(drawn.Workload, store.Workload)
 	store.StoreOptions = slices.Concat(store.StoreOptions, drawnOptions(drawn))
-	return target.Resolve(ctx, console, store, cmp.Or(nodes, drawn.Nodes, DefaultNodes))
+	return target.Open(ctx, console, store, cmp.Or(nodes, drawn.Nodes, DefaultNodes))
 }
 
 // drawnOptions returns the options that were drawn, each NAME=VALUE.
@@ -165,11 +161,7 @@ func drawSettings(ctx context.Context, console *cli.Console, cmd *cobra.Command,
 	if f.staleness { // it needs a model with levels, as --level does
 		given.Oracles = []string{}
 	}
-	open, err := target.Resolve(ctx, console, f.Selection, f.Nodes)
-	if err != nil {
-		return err
-	}
-	store, err := open(ctx)
+	store, err := target.Open(ctx, console, f.Selection, f.Nodes)
 	if err != nil {
 		return err
 	}

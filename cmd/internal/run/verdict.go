@@ -16,8 +16,6 @@ import (
 
 	"pinyon"
 
-	"github.com/spf13/cobra"
-
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
@@ -143,10 +141,7 @@ func (v *SavedVerdict) Anomalies() (list []report.SweepAnomaly) {
 // run's own --require, --budget and --oracle none, unless o sets others. It adds the run's --allow.
 func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, dir string) report.Input {
 	o := *asked
-	f := &Flags{}
-	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
-	f.Add(cmd)
-	_ = again(cmd, dir) // reads run.yaml, which the runs of early releases may lack
+	f, _ := recordedFlags(dir) // the runs of early releases may lack a run.yaml
 	if o.Checker.Require == nil {
 		o.Checker.Require = f.Require
 	}
@@ -155,7 +150,7 @@ func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, di
 		o.Checker.Oracles = f.checkOptions().Oracles
 	}
 	given, _ := commandline.Given(ctx)
-	if cmd.Flags().Changed("budget") && !given.Has("budget") {
+	if f.given("budget") && !given.Has("budget") {
 		o.Checker.Budget = cli.TimeLimit(f.Budget)
 	}
 	ofRun := o.Checker

@@ -86,11 +86,7 @@ func (opts *Options) opener(console *cli.Console, c harness.Case) target.Opener 
 		return store.open
 	}
 	return func(ctx context.Context) (harness.Target, error) {
-		open, err := run.ResolveDrawn(ctx, console, store.selection, opts.Nodes, c.Drawn)
-		if err != nil {
-			return nil, err
-		}
-		return open(ctx)
+		return run.OpenDrawn(ctx, console, store.selection, opts.Nodes, c.Drawn)
 	}
 }
 

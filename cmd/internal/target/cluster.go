@@ -169,12 +169,6 @@ func (sel Selection) resolveCluster(ctx context.Context, console *cli.Console) (
 	if err != nil {
 		return nil, err
 	}
-	if sel.Server != "" {
-		// This makes the path absolute. The empty Store means that no name is known to look for inside a directory.
-		if config.Server, err = resolveServerFlag(sel.Server, catalog.Store{}); err != nil {
-			return nil, err
-		}
-	}
 	if file.HasHTTPClient() {
 		config.Model, config.ModelCommand = console.ChosenModel()
 	}

@@ -13,7 +13,6 @@ import (
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
-	"pinyon/kvstores/catalog"
 )
 
 // RaceService is a service that is ready for harness.FindRaces.
@@ -48,7 +47,7 @@ func OpenForRaces(ctx context.Context, console *cli.Console, sel Selection) (*Ra
 		return s, err
 	}
 	if !sel.IsRunningStore() {
-		return s, s.start(ctx, console, sel, command, config)
+		return s, s.start(ctx, console, command, config)
 	}
 	if sel.Server != "" {
 		return s, cli.Usagef("--server applies to a service that Pinyon starts, not to one at a URL")
@@ -67,16 +66,13 @@ func OpenForRaces(ctx context.Context, console *cli.Console, sel Selection) (*Ra
 }
 
 func (s *RaceService) start(
-	ctx context.Context, console *cli.Console, sel Selection, command []string, config adapter.Config,
+	ctx context.Context, console *cli.Console, command []string, config adapter.Config,
 ) (err error) {
 	text := []byte(config.File.Text)
 	s.File, err = harness.ParseClusterFile(config.File.Path, text)
 	if err != nil && !clusterKey().Match(text) {
 		return cli.Usagef("%s does not say how to start the service, so give its address with --url, "+
 			"and --disposable if any data there may be lost", config.File.Path)
-	}
-	if err == nil && sel.Server != "" {
-		config.Server, err = resolveServerFlag(sel.Server, catalog.Store{})
 	}
 	if err != nil {
 		return err

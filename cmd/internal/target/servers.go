@@ -18,15 +18,14 @@ func AddServerFlag(fs *pflag.FlagSet, first *string, upgrades *[]string) {
 			"repeat it for each later version (default: search for it)")
 }
 
-// serverFlag implements pflag.SliceValue.
+// serverFlag implements pflag.Value and cobra.SliceValue.
 type serverFlag struct {
 	first    *string
 	upgrades *[]string
 }
 
-func (f *serverFlag) String() string         { return strings.Join(f.GetSlice(), " ") }
-func (f *serverFlag) Type() string           { return "string" }
-func (f *serverFlag) Set(value string) error { return f.Append(value) }
+func (f *serverFlag) String() string { return strings.Join(f.GetSlice(), " ") }
+func (f *serverFlag) Type() string   { return "string" }
 
 func (f *serverFlag) GetSlice() []string {
 	if *f.first == "" {
@@ -35,21 +34,12 @@ func (f *serverFlag) GetSlice() []string {
 	return append([]string{*f.first}, *f.upgrades...)
 }
 
-func (f *serverFlag) Append(value string) error {
+func (f *serverFlag) Set(value string) error {
 	switch {
 	case *f.first == "":
 		*f.first = value
 	case value != "":
 		*f.upgrades = append(*f.upgrades, value)
-	}
-	return nil
-}
-
-func (f *serverFlag) Replace(values []string) error {
-	*f.first = ""
-	*f.upgrades = nil
-	for _, value := range values {
-		_ = f.Append(value) // it never fails
 	}
 	return nil
 }

@@ -75,11 +75,6 @@ func Resolve(ctx context.Context, console *cli.Console, sel Selection, nodes int
 	if err != nil {
 		return nil, err
 	}
-	if sel.Server != "" {
-		if config.Server, err = resolveServerFlag(sel.Server, store); err != nil {
-			return nil, err
-		}
-	}
 	if !isRealStore {
 		command, err := sel.adapterCommand()
 		return adapterOpener("--target", command, config), err
@@ -94,13 +89,26 @@ func Resolve(ctx context.Context, console *cli.Console, sel Selection, nodes int
 	return adapterOpener("--store "+store.Name, []string{program}, config), nil
 }
 
-// adapterConfig returns the workload and the store options in the form in which an adapter receives them.
+// Open resolves the selection and opens the store, for a caller that needs it only once.
+func Open(ctx context.Context, console *cli.Console, sel Selection, nodes int) (harness.Target, error) {
+	open, err := Resolve(ctx, console, sel, nodes)
+	if err != nil {
+		return nil, err
+	}
+	return open(ctx)
+}
+
+// adapterConfig returns the workload, the store options and the server in the form in which an adapter receives them.
 func (sel Selection) adapterConfig() (config adapter.Config, err error) {
 	config.Workload = sel.Workload
 	if config.Options, err = cli.ParsePairs("--option", sel.StoreOptions); err != nil {
-		return config, &cli.Status{Code: cli.ExitUsage, Err: err}
+		return config, err
 	}
-	return config, nil
+	if sel.Server != "" && !sel.IsRunningStore() {
+		store, _ := catalog.Lookup(sel.Store) // for any other store, the flag must name the program itself
+		config.Server, err = resolveServerFlag(sel.Server, store)
+	}
+	return config, err
 }
 
 // adapterCommand splits the value of --target into a program and its arguments.
@@ -166,26 +174,24 @@ func (sel Selection) resolveExample(nodes int) (Opener, error) {
 	return func(context.Context) (harness.Target, error) { return t, nil }, nil
 }
 
-// parseExampleOptions parses the values of --option, and refuses a name or a value that one of the example
-// stores does not accept.
-func parseExampleOptions(list []string, stores ...kvstores.Store) (map[string]string, error) {
+// parseExampleOptions parses the values of --option, and refuses a name or a value that the example store does
+// not accept.
+func parseExampleOptions(list []string, store kvstores.Store) (map[string]string, error) {
 	options, err := cli.ParsePairs("--option", list)
 	if err != nil {
-		return nil, &cli.Status{Code: cli.ExitUsage, Err: err}
+		return nil, err
 	}
-	for _, store := range stores {
-		names := phrase.Each(store.Options, func(o kvstores.Option) string { return o.Name })
-		for _, text := range list {
-			if name, _, _ := strings.Cut(text, "="); !slices.Contains(names, name) {
-				has := "it has " + cmp.Or(strings.Join(names, ", "), "none")
-				return nil, cli.Usagef("--option: %s has no option %q%s", store.Name, name,
-					cli.DidYouMean(name, names, has))
-			}
+	names := phrase.Each(store.Options, func(o kvstores.Option) string { return o.Name })
+	for _, text := range list {
+		if name, _, _ := strings.Cut(text, "="); !slices.Contains(names, name) {
+			has := "it has " + cmp.Or(strings.Join(names, ", "), "none")
+			return nil, cli.Usagef("--option: %s has no option %q%s", store.Name, name,
+				cli.DidYouMean(name, names, has))
 		}
-		if store.Valid != nil { // the store's own test of the values
-			if err := store.Valid(options); err != nil {
-				return nil, cli.Usagef("--option: %s", strings.TrimPrefix(err.Error(), "option "))
-			}
+	}
+	if store.Valid != nil { // the store's own test of the values
+		if err := store.Valid(options); err != nil {
+			return nil, cli.Usagef("--option: %s", strings.TrimPrefix(err.Error(), "option "))
 		}
 	}
 	return options, nil
