@@ -17,7 +17,7 @@ func (a *app) completionCommand() *cobra.Command {
   pinyon completion zsh > "${fpath[1]}/_pinyon"
   pinyon completion fish > ~/.config/fish/completions/pinyon.fish`,
 		Args:              args(cobra.ExactArgs(1), "a shell name"),
-		ValidArgsFunction: completeOne(func() []string { return shells }),
+		ValidArgsFunction: completeOne(func() []string { return shells }, noFile),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			root := cmd.Root()
 			switch names[0] {
@@ -35,38 +35,27 @@ func (a *app) completionCommand() *cobra.Command {
 	}
 }
 
-// completeOne completes a first argument from a list.
-func completeOne(list func() []string) cobra.CompletionFunc {
-	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		if len(args) > 0 {
-			return nil, cobra.ShellCompDirectiveNoFileComp
-		}
-		return list(), cobra.ShellCompDirectiveNoFileComp
-	}
-}
+// What a shell may offer besides the words of a completion.
+const orFile, noFile = cobra.ShellCompDirectiveDefault, cobra.ShellCompDirectiveNoFileComp
 
-// completeOneOrFile is completeOne where files will do, too.
-func completeOneOrFile(list func() []string) cobra.CompletionFunc {
+// completeOne completes a first argument from a list. besides is orFile or noFile.
+func completeOne(list func() []string, besides cobra.ShellCompDirective) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
-			return nil, cobra.ShellCompDirectiveNoFileComp
+			return nil, noFile
 		}
-		return list(), cobra.ShellCompDirectiveDefault
+		return list(), besides
 	}
 }
 
 // completeFlags completes the values of those flags of cmd that have names.
 func (a *app) completeFlags(cmd *cobra.Command) {
-	fixed := func(words ...string) cobra.CompletionFunc {
-		return cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
-	}
 	// These lists are made only when a shell asks for one, because every start of the program would pay for them.
 	listed := func(words func() []string, directive cobra.ShellCompDirective) cobra.CompletionFunc {
 		return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return words(), directive
 		}
 	}
-	const orFile, noFile = cobra.ShellCompDirectiveDefault, cobra.ShellCompDirectiveNoFileComp
 	complete := map[string]cobra.CompletionFunc{
 		"model":    listed(func() []string { return append(modelNames(), analysisNames()...) }, orFile),
 		"level":    listed(func() []string { return append(levelNames(), cli.AllLevels) }, orFile),
@@ -83,7 +72,7 @@ func (a *app) completeFlags(cmd *cobra.Command) {
 	}
 	for _, name := range []string{"keyed", "numeric", "nil-read", "ties", "order", "fail-cas", "sessions", "split", "engine", "expect", "color", "to", "network"} {
 		if f := cmd.Flags().Lookup(name); f != nil {
-			_ = cmd.RegisterFlagCompletionFunc(name, fixed(f.Value.(*cli.Choice).Words...))
+			_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(f.Value.(*cli.Choice).Words, noFile))
 		}
 	}
 }

@@ -92,6 +92,8 @@ type namedFault struct {
 	Doc  string `json:"doc"`
 }
 
+func (f namedFault) row() [2]string { return [2]string{f.Name, f.Doc} }
+
 func allFaults() (all faultCatalog) {
 	for _, p := range slices.Concat(faultnet.Profiles(), faultnet.StoreProfiles()) {
 		all.Profiles = append(all.Profiles, namedFault{Name: p.Name, Doc: p.Doc})
@@ -110,20 +112,19 @@ func allFaults() (all faultCatalog) {
 }
 
 func (c faultCatalog) print(console *cli.Console) {
-	row := func(f namedFault) [2]string { return [2]string{f.Name, f.Doc} }
 	kinds := func(list []faultnet.Kind) string {
 		return phrase.Join(list, ", ", func(kind faultnet.Kind) string { return string(kind) })
 	}
 	console.PrintSections(
 		cli.Section{
 			Title: "Fault profiles, for --faults (to combine several, write --faults kill,halves)",
-			Rows:  algo.Map(c.Profiles, row),
+			Rows:  algo.Map(c.Profiles, namedFault.row),
 		},
 		cli.Section{
 			Title: "Kinds of fault that a schedule file can contain",
 			Rows:  [][2]string{{"on links", kinds(c.LinkKinds)}, {"on nodes", kinds(c.NodeKinds)}},
 		},
-		cli.Section{Title: "Triggers, the events that can start a fault in a schedule", Rows: algo.Map(c.Triggers, row)})
+		cli.Section{Title: "Triggers, the events that can start a fault in a schedule", Rows: algo.Map(c.Triggers, namedFault.row)})
 	console.Print("\n")
 	console.PrintParagraph("--faults also takes a store's maintenance actions, " +
 		"which pinyon faults --store NAME lists, and YAML files with your own commands.")

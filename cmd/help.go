@@ -77,14 +77,13 @@ func formatsText() string {
 }
 
 // helpCommand is cobra's, but for words that are no command: those are errors.
-func (a *app) helpCommand() *cobra.Command {
+func (a *app) helpCommand(root *cobra.Command) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND|TOPIC]",
 		Short: "Show help for a command or topic",
 		Example: `  pinyon help check
   pinyon help exit-codes`,
-		RunE: func(cmd *cobra.Command, words []string) error {
-			root := cmd.Root()
+		RunE: func(_ *cobra.Command, words []string) error {
 			target, rest, err := root.Find(words)
 			switch {
 			case err != nil || len(words) > 0 && target == root:
@@ -95,14 +94,6 @@ func (a *app) helpCommand() *cobra.Command {
 			target.InitDefaultHelpFlag()
 			return target.Help()
 		},
-		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			var names []string
-			for _, c := range cmd.Root().Commands() {
-				if len(args) == 0 && (c.IsAvailableCommand() || c.IsAdditionalHelpTopicCommand()) {
-					names = append(names, c.Name())
-				}
-			}
-			return names, cobra.ShellCompDirectiveNoFileComp
-		},
+		ValidArgsFunction: completeOne(func() []string { return commandNames(root) }, noFile),
 	}
 }

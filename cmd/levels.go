@@ -41,7 +41,7 @@ docs/guides/choosing-a-level.md helps you choose a level, and
 docs/reference/levels.md has a chart of all of them. A YAML file can give each
 kind of operation its own level (see docs/reference/custom-levels.md).`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
-		ValidArgsFunction: completeOne(levelNames),
+		ValidArgsFunction: completeOne(levelNames, noFile),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
 			case len(names) == 1 && pinyon.IsFile(names[0]):

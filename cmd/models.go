@@ -46,7 +46,7 @@ If the object's state is a single value, you can define a custom model in YAML:
 Use it with pinyon check FILE --model lease.yaml. See docs/reference/models.md
 for the language.`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
-		ValidArgsFunction: completeOneOrFile(func() []string { return append(modelNames(), analysisNames()...) }),
+		ValidArgsFunction: completeOne(func() []string { return append(modelNames(), analysisNames()...) }, orFile),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
 			case len(names) == 1:
@@ -91,8 +91,7 @@ func (a *app) model(name string) error {
 	if err != nil {
 		return err
 	}
-	e := d.Model
-	a.Print("%s: %s", name, modelText(e))
+	a.Print("%s: %s", name, modelText(d.Model))
 	return nil
 }
 

@@ -76,7 +76,7 @@ func (a *app) oraclesCommand() *cobra.Command {
 			}
 			return cobra.MaximumNArgs(1)(cmd, names)
 		}, "at most one name"),
-		ValidArgsFunction: completeOne(oracleNames),
+		ValidArgsFunction: completeOne(oracleNames, noFile),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			switch {
 			case plan && (f.suggest != "" || f.try != ""):

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -144,10 +145,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	case "junit":
 		err = report.JUnit(a.Stdout, ins)
 	}
-	if err == nil && code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return cli.Unwritten(err)
+	return cmp.Or(cli.Unwritten(err), cli.Ending(code))
 }
 
 // isBundle refuses what pinyon run did not make.

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
+	"pinyon/internal/algo"
 	"pinyon/internal/commandline"
 	"pinyon/internal/lazyregexp"
 )
@@ -62,7 +63,7 @@ func (a *app) command() *cobra.Command {
 		a.completionCommand(), a.versionCommand())
 	root.AddCommand(target.AdapterCommands()...)
 	root.AddCommand(topics()...)
-	root.SetHelpCommand(a.helpCommand())
+	root.SetHelpCommand(a.helpCommand(root))
 	return root
 }
 
@@ -88,15 +89,15 @@ More help:{{range .Commands}}{{if .IsAdditionalHelpTopicCommand}}
   {{.Root.Name}} help {{rpad .Name 11}} {{.Short}}{{end}}{{end}}{{end}}
 `
 
+// commandNames lists the subcommands and the topics of help.
+func commandNames(root *cobra.Command) []string {
+	isListed := func(c *cobra.Command) bool { return c.IsAvailableCommand() || c.IsAdditionalHelpTopicCommand() }
+	return algo.Map(algo.Filter(root.Commands(), isListed), (*cobra.Command).Name)
+}
+
 // unknownCommand is the error about a word that is no subcommand.
 func unknownCommand(root *cobra.Command, word string) error {
-	var names []string
-	for _, c := range root.Commands() {
-		if c.IsAvailableCommand() || c.IsAdditionalHelpTopicCommand() {
-			names = append(names, c.Name())
-		}
-	}
-	return cli.Usagef("unknown command %q%s", word, cli.DidYouMean(word, names, "pinyon help lists them"))
+	return cli.Usagef("unknown command %q%s", word, cli.DidYouMean(word, commandNames(root), "pinyon help lists them"))
 }
 
 // The messages of pflag about a flag that there is not: --name, or the letters

@@ -18,6 +18,7 @@ import (
 	"pinyon/cmd/internal/run"
 	"pinyon/faultnet"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 )
 
 func (a *app) scheduleCommand() *cobra.Command {
@@ -33,7 +34,7 @@ func (a *app) scheduleCommand() *cobra.Command {
   pinyon run --store kvraft --schedule cuts.jsonl
   pinyon schedule --cluster my-store.yaml --faults swarm --seed 7   # as pinyon run would plan it`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one profile"),
-		ValidArgsFunction: completeOne(run.ProfileNames),
+		ValidArgsFunction: completeOne(run.ProfileNames, noFile),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			forStore := slices.ContainsFunc(scheduleStoreFlags, cmd.Flags().Changed)
 			if faults != "" { // --faults is another way to name the profile
@@ -41,7 +42,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 					return cli.Usagef("two profiles, %s and --faults %s; specify one", names[0], faults)
 				}
 				// A store may have actions of its own, so only the planning of its run can validate the name.
-				if err := run.CheckProfile(faults); err != nil && !forStore {
+				if err := run.CheckFaults([]string{faults}); err != nil && !forStore {
 					return err
 				}
 				names = []string{faults}
@@ -50,11 +51,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 				return a.printScheduleOfRun(cmd, names)
 			}
 			if len(names) == 0 {
-				var rows [][2]string
-				for _, p := range slices.Concat(faultnet.Profiles(), faultnet.StoreProfiles()) {
-					rows = append(rows, [2]string{p.Name, p.Doc})
-				}
-				a.PrintList(rows)
+				a.PrintList(algo.Map(allFaults().Profiles, namedFault.row))
 				return nil
 			}
 			clients = cmp.Or(clients, 2*nodes)

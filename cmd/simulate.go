@@ -73,7 +73,7 @@ docs/guides/simulating-a-protocol.md.`,
   pinyon simulate redis-wait --walks 400000 --depth 15 --seed 7
   pinyon simulate redis-wait --level all`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one protocol"),
-		ValidArgsFunction: completeOne(protocolNames),
+		ValidArgsFunction: completeOne(protocolNames, noFile),
 		RunE: func(c *cobra.Command, names []string) error {
 			switch given := c.Flags().Changed; {
 			case len(names) == 0 && c.Flags().NFlag() == 0:

@@ -32,7 +32,7 @@ func (a *app) storeCommand() *cobra.Command {
 		Long: `Runs a single node and prints the address it listens on. The node exits when its
 standard input closes or it is interrupted.`,
 		Args:              args(cobra.ExactArgs(1), "one store name"),
-		ValidArgsFunction: completeOne(target.ExampleNames),
+		ValidArgsFunction: completeOne(target.ExampleNames, noFile),
 		RunE: func(_ *cobra.Command, names []string) error {
 			s, err := target.FindExample(names[0])
 			if err != nil {

@@ -34,7 +34,7 @@ func (a *app) storesCommand() *cobra.Command {
   pinyon stores --cluster etcd > my-store.yaml
   pinyon stores --target ./my-adapter`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
-		ValidArgsFunction: completeOne(target.AllNames),
+		ValidArgsFunction: completeOne(target.AllNames, noFile),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			switch {
 			case cluster != "" && (program != "" || len(names) > 0):

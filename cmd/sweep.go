@@ -83,7 +83,11 @@ func (a *app) sweepCommand() *cobra.Command {
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	addSweepStoreFlags(fs, f)
+	fs.StringSliceVar(&f.Stores, "store", nil,
+		"the stores to test (see pinyon stores), separated by commas; "+
+			"all means every correct example store")
+	fs.StringVar(&f.ClusterSHA256, sweep.ClusterSHA256Flag, "", "refuse a cluster file that does not have this hash")
+	fs.Lookup(sweep.ClusterSHA256Flag).Hidden = true // --on slurm passes it to the tasks
 	fs.StringSliceVar(&f.Faults, "faults", []string{"none"},
 		"the fault profiles to try, each in its own runs, or all (those that do not depend on the store); "+
 			"+ combines profiles in one run, as in halves,kill+pause")
@@ -104,15 +108,6 @@ func (a *app) sweepCommand() *cobra.Command {
 	expect = addExpectFlag(cmd)
 	a.completeFlags(cmd)
 	return cmd
-}
-
-// addSweepStoreFlags defines the flags that choose the stores of a sweep, and binds them to f.
-func addSweepStoreFlags(fs *pflag.FlagSet, f *sweep.Options) {
-	fs.StringSliceVar(&f.Stores, "store", nil,
-		"the stores to test (see pinyon stores), separated by commas; "+
-			"all means every correct example store")
-	fs.StringVar(&f.ClusterSHA256, sweep.ClusterSHA256Flag, "", "refuse a cluster file that does not have this hash")
-	fs.Lookup(sweep.ClusterSHA256Flag).Hidden = true // --on slurm passes it to the tasks
 }
 
 // addPlacementFlags defines the flags that say where a sweep runs, and binds them to f. It returns the flag

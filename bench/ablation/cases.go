@@ -20,6 +20,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/bench/own"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -189,7 +190,7 @@ var cases = []benchCase{
 		name: "queue, violation, hints", needs: []string{"subhistory/without-hints"}, oracles: executionOrder(),
 		history: generated(gen.Shape{
 			Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid",
-		}, lastDequeueFindsNothing),
+		}, lastElementIs("dequeue", history.Null)),
 	},
 	{
 		name: "20 queues, pending, hints", needs: []string{"history/keys-along-hints"}, oracles: executionOrder(),
@@ -245,7 +246,8 @@ var cases = []benchCase{
 	},
 	{
 		name: "stack, an element that nobody pushed", needs: []string{"subhistory/obvious"},
-		history: generated(gen.Shape{Model: "stack", Clients: 12, Ops: 600, Values: 3}, lastResultUnheardOf),
+		history: generated(gen.Shape{Model: "stack", Clients: 12, Ops: 600, Values: 3},
+			lastElementIs("pop", history.Int(999_999))),
 	},
 	{
 		name: "stack", needs: []string{"subhistory/stack"},

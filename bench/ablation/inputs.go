@@ -199,24 +199,15 @@ func preferCallOrder() []order.Oracle {
 	return []order.Oracle{{Name: "calls", Order: suggest}}
 }
 
-// lastResultUnheardOf is an edit that replaces the last result which is a number by one that no operation has as input.
-func lastResultUnheardOf(h *history.Raw) {
-	for i := h.Len() - 1; i >= 0; i-- {
-		if op := h.Op(i); op.Out.Kind() == history.KindInt {
-			op.Out = history.Int(999_999)
-			h.Set(i, &op)
-			return
-		}
-	}
-}
-
-// lastDequeueFindsNothing is an edit that makes the last dequeue which returned an element find the queue empty.
-func lastDequeueFindsNothing(h *history.Raw) {
-	for i := h.Len() - 1; i >= 0; i-- {
-		if op := h.Op(i); op.F == "dequeue" && op.Out.Kind() == history.KindInt {
-			op.Out = history.Null
-			h.Set(i, &op)
-			return
+// lastElementIs returns an edit that gives another result to the last operation named f that returned an element.
+func lastElementIs(f string, result history.Value) func(*history.Raw) {
+	return func(h *history.Raw) {
+		for i := h.Len() - 1; i >= 0; i-- {
+			if op := h.Op(i); op.F == f && op.Out.Kind() == history.KindInt {
+				op.Out = result
+				h.Set(i, &op)
+				return
+			}
 		}
 	}
 }

@@ -4,7 +4,7 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -14,6 +14,9 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"pinyon/engine/history"
+	"pinyon/harness"
 )
 
 // outcome is what a run showed.
@@ -55,7 +58,8 @@ func (c *cell) run(pinyon, dir string, seed int) (result, error) {
 	r := result{outcome: undecided, discarded: discardedBytes.Match(output)}
 	saved := filepath.Join(dir, "latest")
 	var lastFaultEnd int64
-	for _, fault := range readLines[faultLine](filepath.Join(saved, "faults.jsonl")) {
+	faults, _ := harness.ReadFaults(saved) // missing faults can only make a run undecided
+	for _, fault := range faults {
 		lastFaultEnd = max(lastFaultEnd, fault.To)
 		if fault.Verified {
 			r.verified++
@@ -117,43 +121,11 @@ func errorSchedule(seed int) []byte {
 	return schedule
 }
 
-// faultLine is a line of faults.jsonl.
-type faultLine struct {
-	To       int64
-	Verified bool
-}
-
-// eventLine is a line of a history.
-type eventLine struct {
-	Event, F, Outcome string
-	ID                int
-	Time              int64
-}
-
-// readAfter reports whether a history has a successful read that began after the given time.
-func readAfter(history string, time int64) bool {
-	lateReads := map[int]bool{}
-	for _, e := range readLines[eventLine](history) {
-		if e.Event == "invoke" && e.F == "get" && e.Time > time {
-			lateReads[e.ID] = true
-		}
-		if e.Outcome == "ok" && lateReads[e.ID] {
-			return true
-		}
-	}
-	return false
-}
-
-// readLines decodes a file of JSON lines, as far as that is possible. Missing lines can only make a run undecided.
-func readLines[T any](path string) []T {
-	text, _ := os.ReadFile(path)
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	var lines []T
-	for {
-		var line T
-		if decoder.Decode(&line) != nil {
-			return lines
-		}
-		lines = append(lines, line)
-	}
+// readAfter reports whether the history at path has a successful read that began after the given time.
+func readAfter(path string, time int64) bool {
+	text, _ := os.ReadFile(path) // without the file, the parser fails
+	h, err := history.ParseNative(context.Background(), path, string(text))
+	return err == nil && slices.ContainsFunc(h.Records().Ops, func(op history.Op[history.Value, history.Value]) bool {
+		return op.F == "get" && op.Outcome == history.OK && op.Invoke > time
+	})
 }

@@ -41,7 +41,7 @@ func main() {
 	converted := forPorcupine(h)
 	cost := usage.Measure(func() string {
 		if *useRival {
-			return byPorcupine(m, converted).String()
+			return byPorcupine(m, converted)
 		}
 		return byPinyon(m, h, *level).String()
 	})
@@ -79,7 +79,7 @@ func forPorcupine(h *replicas.History) []porcupine.Operation {
 	return ops
 }
 
-func byPorcupine(m *replicas.Model, ops []porcupine.Operation) spec.Kind {
+func byPorcupine(m *replicas.Model, ops []porcupine.Operation) string {
 	model := porcupine.Model{
 		Init: func() any { return replicas.State{} },
 		Step: func(state, in, out any) (bool, any) {
@@ -87,11 +87,5 @@ func byPorcupine(m *replicas.Model, ops []porcupine.Operation) spec.Kind {
 			return result == out.(replicas.State), next
 		},
 	}
-	switch porcupine.CheckOperationsTimeout(model, ops, *timeout) {
-	case porcupine.Ok:
-		return spec.Consistent
-	case porcupine.Illegal:
-		return spec.Violation
-	}
-	return spec.Unknown
+	return usage.PorcupineVerdicts[string(porcupine.CheckOperationsTimeout(model, ops, *timeout))]
 }

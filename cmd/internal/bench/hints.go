@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"pinyon/cmd/internal/hintbench"
 	"pinyon/cmd/internal/target"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
@@ -114,9 +114,7 @@ func (h *hintsRun) scenarios(ctx context.Context, files []string) (list []hintSc
 
 // note adds a footnote to the table, unless the table already has it.
 func (h *hintsRun) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(h.table.Notes, text) {
-		h.table.Notes = append(h.table.Notes, text)
-	}
+	h.table.Notes = algo.AppendNew(h.table.Notes, fmt.Sprintf(format, args...))
 }
 
 // setUpTable sets the heading and the columns of the table. Unless --rival names a program, it builds Porcupine

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"syscall"
@@ -104,14 +102,12 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 		return err
 	}
 	defer check.LimitMemory(0)()
-	m := measure{Ops: h.Len()}
-	runtime.GC()
-	debug.FreeOSMemory()
-	m.BaseMB = usage.ResetPeak()
-	cpu, start := usage.CPU(), time.Now()
-	v, err := timed()
-	m.CPU, m.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
-	m.PeakMB = usage.Peak()
+	var v *spec.Verdict
+	cost := usage.Measure(func() string {
+		v, err = timed()
+		return "" // the verdict is read below, unless there is an error
+	})
+	m := measure{Ops: h.Len(), CPU: cost.CPU, Wall: cost.Wall, PeakMB: cost.PeakMB, BaseMB: cost.BaseMB}
 	if len(job.ModelCommand) > 0 { // the processor time of this process lacks the steps of the model
 		m.CPU = m.Wall
 	}

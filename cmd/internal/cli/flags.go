@@ -43,11 +43,9 @@ func (c *Choice) Type() string { return "" }
 
 // Set accepts one of the allowed words, and otherwise suggests the closest.
 func (c *Choice) Set(word string) error {
-	for _, w := range c.Words {
-		if w == word {
-			c.Value = word
-			return nil
-		}
+	if slices.Contains(c.Words, word) {
+		c.Value = word
+		return nil
 	}
 	text := "expected " + strings.Join(c.Words, ", ")
 	if near := suggest.Closest(word, c.Words); near != "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // This file holds what the manuals of S3 and of the key-value stores promise. A broken guarantee fails the probe
@@ -65,11 +66,7 @@ var claims = []Claim{
 
 // citeManual copies the claims of the named store into the report.
 func (p *probe) citeManual(store string) {
-	for _, c := range claims {
-		if c.Store == store {
-			p.report.Claims = append(p.report.Claims, c)
-		}
-	}
+	p.report.Claims = algo.Filter(claims, func(c Claim) bool { return c.Store == store })
 }
 
 // promisedLevel returns the level that a key-value store's manual promises, as the user has configured the store.

@@ -11,6 +11,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
+	"pinyon/internal/algo"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
@@ -120,22 +121,17 @@ type Report struct {
 	Claims   []Claim  `json:"claims,omitempty"` // the promises of the store's manual, with their sources
 }
 
-// count returns the number of findings that match.
-func (r *Report) count(matches func(Finding) bool) int {
-	return len(slices.DeleteFunc(slices.Clone(r.Findings), func(f Finding) bool { return !matches(f) }))
-}
-
 // Verdict returns the verdict of the findings; see also Crashed and Unmet. It is a violation if a claimed or required
 // guarantee is broken. Otherwise it is unknown after an interrupt. It is vacuous if a required guarantee did not hold,
 // a claimed one is untested, none held, or the probe IsPartial. Else it is consistent.
 func (r *Report) Verdict() pinyon.Kind {
 	switch {
-	case r.count(func(f Finding) bool { return f.Fails() && f.State == Broken }) > 0:
+	case algo.Count(r.Findings, func(f Finding) bool { return f.Fails() && f.State == Broken }) > 0:
 		return pinyon.Violation
 	case r.Interrupted:
 		return pinyon.Unknown
-	case r.count(func(f Finding) bool { return f.Fails() || f.Claimed && f.State == Untested }) > 0,
-		r.count(func(f Finding) bool { return f.State == Held }) == 0, r.IsPartial:
+	case algo.Count(r.Findings, func(f Finding) bool { return f.Fails() || f.Claimed && f.State == Untested }) > 0,
+		algo.Count(r.Findings, func(f Finding) bool { return f.State == Held }) == 0, r.IsPartial:
 		return pinyon.Vacuous
 	}
 	return pinyon.Consistent
@@ -147,7 +143,9 @@ func (r *Report) failsOn(f Finding) bool {
 }
 
 // Unmet reports whether the probe fails without a violation, because a required guarantee is untested or unsupported.
-func (r *Report) Unmet() bool { return r.count(r.failsOn) > 0 && r.Verdict() != pinyon.Violation }
+func (r *Report) Unmet() bool {
+	return algo.Count(r.Findings, r.failsOn) > 0 && r.Verdict() != pinyon.Violation
+}
 
 // Crashed reports whether the probe fails because a node exited by itself. A violation takes precedence, as in a run.
 func (r *Report) Crashed() bool {
@@ -157,8 +155,8 @@ func (r *Report) Crashed() bool {
 
 // Summary is the report in one sentence. The store's name is escaped for a terminal.
 func (r *Report) Summary() string {
-	inState := func(s State) int { return r.count(func(f Finding) bool { return f.State == s }) }
-	violatedClaims := r.count(func(f Finding) bool { return f.Claimed && f.State == Broken })
+	inState := func(s State) int { return algo.Count(r.Findings, func(f Finding) bool { return f.State == s }) }
+	violatedClaims := algo.Count(r.Findings, func(f Finding) bool { return f.Claimed && f.State == Broken })
 	hasClaims := !slices.ContainsFunc(r.Findings, Finding.ofFileSystem)
 	var counts []string
 	for _, s := range []State{Held, Broken, Unsupported, Untested} {

@@ -76,7 +76,7 @@ func (f *Flags) configureFaults(c *harness.Config) error {
 	names, files := f.faults.parse()
 	c.Faults = strings.Join(names, ",")
 	if slices.Contains(names, "") {
-		return CheckProfile("")
+		return CheckFaults([]string{""})
 	}
 	if len(files) > 0 && f.shrink {
 		return cli.Usagef("--shrink repeats a run many times, so it cannot be used with fault commands")

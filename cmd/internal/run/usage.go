@@ -157,11 +157,6 @@ func ResolveDefinitions(o pinyon.Options) (pinyon.Definitions, error) {
 	return o.Resolve(nil)
 }
 
-// CheckProfile refuses a name that is no fault profile.
-func CheckProfile(name string) error {
-	return CheckFaults([]string{name})
-}
-
 // checkMix refuses an operation that the store does not answer.
 func checkMix(m harness.Mix, store string, answered []string) error {
 	for _, s := range m {

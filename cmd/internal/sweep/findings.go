@@ -142,13 +142,10 @@ func splitByFaults(failures, controls []sample) [][]sample {
 }
 
 // sharedBy returns the traits that all the samples have. There must be a sample.
-func sharedBy(samples []sample, traits func(sample) []string) (shared []string) {
-	for _, trait := range traits(samples[0]) {
-		if !slices.ContainsFunc(samples, func(s sample) bool { return !slices.Contains(traits(s), trait) }) {
-			shared = append(shared, trait)
-		}
-	}
-	return shared
+func sharedBy(samples []sample, traits func(sample) []string) []string {
+	return algo.Filter(traits(samples[0]), func(trait string) bool {
+		return algo.All(samples, func(s sample) bool { return slices.Contains(traits(s), trait) })
+	})
 }
 
 // partitionBy separates the samples that have a trait from the others.

@@ -60,10 +60,7 @@ func Report(ctx context.Context, console *cli.Console, recheck check.Options, fo
 		}
 		return printResults(console, recorded, recheck.Expect)
 	}
-	if code := recorded.exitCode(recheck.Expect); err == nil && code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return cli.Unwritten(err)
+	return cmp.Or(cli.Unwritten(err), cli.Ending(recorded.exitCode(recheck.Expect)))
 }
 
 // saveSweepReport writes report.html into the directory of a sweep.

@@ -48,9 +48,7 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect report.
 			}
 			continue
 		}
-		columns := slices.DeleteFunc([]string{r.Name(), reasonInOneLine(r), r.Bundle},
-			func(text string) bool { return text == "" })
-		console.PrintLine("%-10s %s", r.Verdict, strings.Join(columns, "  "))
+		console.PrintLine("%-10s %s", r.Verdict, phrase.JoinNonEmpty("  ", r.Name(), reasonInOneLine(r), r.Bundle))
 	}
 	printImpacts(console, recorded.results)
 	for _, reach := range report.ReachOf(algo.Map(recorded.results, describeRun)) {

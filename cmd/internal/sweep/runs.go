@@ -27,14 +27,17 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 			flags = append(flags, fmt.Sprint(name, "=", value))
 		}
 	}
+	addEach := func(name string, values []string) {
+		for _, value := range values {
+			add(name, value, true)
+		}
+	}
 	add("store", c.Store, opts.Adapter == "" && opts.Cluster == "")
 	add("cluster", opts.Cluster, opts.Cluster != "")
 	add("network", opts.Network, opts.Network != "")
 	add("target", opts.Adapter, opts.Adapter != "")
 	add("server", opts.Server, opts.Server != "")
-	for _, program := range opts.Upgrades {
-		add("server", program, true)
-	}
+	addEach("server", opts.Upgrades)
 	add("workload", opts.Workload, opts.Workload != "")
 	add("bug", c.Bug, c.Bug != "")
 	add("faults", c.Faults, true)
@@ -54,18 +57,10 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	isOnlyProgram := opts.modelProgram != "" && !strings.Contains(opts.Model, "=")
 	add("model", opts.Model, opts.Model != "" && !isOnlyProgram)
 	add("model-command", opts.ModelCommand, opts.ModelCommand != "")
-	for _, oracle := range opts.Oracles {
-		add("oracle", oracle, true)
-	}
-	for _, bound := range opts.MaxStaleness {
-		add("max-staleness", bound, true)
-	}
-	for _, condition := range opts.Require {
-		add("require", condition, true)
-	}
-	for _, code := range slices.Concat(opts.Allow, opts.clusterAllows) {
-		add("allow", code, true)
-	}
+	addEach("oracle", opts.Oracles)
+	addEach("max-staleness", opts.MaxStaleness)
+	addEach("require", opts.Require)
+	addEach("allow", slices.Concat(opts.Allow, opts.clusterAllows))
 	add("strict-fsync", true, opts.StrictFsync)
 	add("allow-crashes", true, opts.AllowCrashes)
 	add("recover-within", opts.RecoverWithin, opts.RecoverWithin != 0)

@@ -18,6 +18,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -224,9 +225,7 @@ func runnableCases(
 		}
 		reason := fmt.Sprintf("%s under %s: %v", c.Store, c.Faults, obstacle)
 		skipped[reason]++
-		if skipped[reason] == 1 {
-			reasons = append(reasons, reason)
-		}
+		reasons = algo.AppendNew(reasons, reason)
 	}
 	// One of several shards must go on to write its empty plan, or a merge would report the shard as missing.
 	if len(runnable) == 0 && len(reasons) > 0 && opts.ownShard.count <= 1 {

@@ -6,6 +6,7 @@ package simulated
 import (
 	"maps"
 	"slices"
+	"strings"
 )
 
 // terseStores lists the stores of this file.
@@ -40,14 +41,7 @@ func listingNames(store *map[string]int, c *client) call {
 	f := c.oneOf("get", "put", "put", "delete", "list")
 	if f == "list" {
 		return call{f: f, apply: func() string {
-			names := ""
-			for _, key := range slices.Sorted(maps.Keys(*store)) {
-				if names != "" {
-					names += ","
-				}
-				names += key
-			}
-			return "[" + names + "]"
+			return "[" + strings.Join(slices.Sorted(maps.Keys(*store)), ",") + "]"
 		}}
 	}
 	key := c.key()

@@ -68,10 +68,9 @@ func chosen(table []mutation, only string) (ms []mutation, err error) {
 	if err != nil {
 		return nil, err
 	}
-	ms = algo.Filter(table, func(m mutation) bool {
+	return algo.Filter(table, func(m mutation) bool {
 		return re.MatchString(m.Name) || re.MatchString(m.File) || re.MatchString(m.Test)
-	})
-	return ms, nil
+	}), nil
 }
 
 // share returns the part of the mutations that I/N names.
