@@ -60,15 +60,7 @@ func redisOrder(v *history.View, r *order.Rules) error {
 	replidOf := v.Hints["replid"].Str
 	offsetOf := v.Hints["offset"].Int
 	clock := lower(v, offsetOf, offsetOf) // a precedes b if offsetOf(a) < offsetOf(b)
-	// numbered puts operations with equal integers in one group, so give each ID an integer.
-	numberOf := map[string]int64{}
-	clock.Within = numbered(v, func(i int32) (int64, bool) {
-		id, ok := replidOf(i)
-		if _, known := numberOf[id]; !known {
-			numberOf[id] = int64(len(numberOf))
-		}
-		return numberOf[id], ok
-	})
+	clock.Within = numberedTexts(v, replidOf)
 	offsetReason := clock.Reason
 	clock.Reason = func(a, b int32) string {
 		id, _ := replidOf(a)

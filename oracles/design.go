@@ -319,7 +319,7 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 				Setting:      serialOrder + "=" + serialDiffers,
 				Text:         "the serial order differs from the commit order, as in PostgreSQL",
 				Unchecked:    "the order of two transactions that write, unless the later one writes a key that the other uses",
-				Applies:      hasWrite(func(e history.Effect) bool { return e.OnCells != nil }),
+				Applies:      hasWritingTransaction,
 				OnlyIfStated: true,
 
 				NeedsSerialOrder: true,
@@ -350,16 +350,11 @@ func (d *document) mayShowBatch(v *history.View) bool {
 		slices.ContainsFunc(v.Positions(), newPlaces(d.orderBy, v).isReadInLog)
 }
 
-// hasWrite returns a function that reports whether some write of a View has an effect that passes the test.
-func hasWrite(test func(history.Effect) bool) func(*history.View) bool {
-	return func(v *history.View) bool {
-		for op := range int32(v.N) {
-			if v.Read != nil && !v.Read[op] && (v.Idle == nil || !v.Idle[op]) && test(v.Effect(op)) {
-				return true
-			}
-		}
-		return false
-	}
+// hasWritingTransaction reports whether some write of v is a transaction.
+func hasWritingTransaction(v *history.View) bool {
+	return v.Read != nil && slices.ContainsFunc(v.Positions(), func(op int32) bool {
+		return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) && v.Effect(op).OnCells != nil
+	})
 }
 
 func partNames(parts []part) []string {

@@ -288,18 +288,14 @@ func (n *numberedView) loosenIdleWrites(c *order.Clock, places []int64, numberin
 // That is so if a read had reported the number before the write was called. If numbers are unique, it is also so if any
 // other write had, or if another write certainly needed the number.
 func (n *numberedView) cannotBeFirst(numbering order.Numbering) func(op int32) bool {
-	type scopeAndNumber struct {
-		key    int32
-		number int64
-	}
-	groupOf := func(op int) scopeAndNumber {
+	groupOf := func(op int) logAndPosition {
 		if numbering.AllKeys {
-			return scopeAndNumber{0, numbering.Place[op] / 2}
+			return logAndPosition{0, numbering.Place[op] / 2}
 		}
-		return scopeAndNumber{n.Key[op], numbering.Place[op] / 2}
+		return logAndPosition{n.Key[op], numbering.Place[op] / 2}
 	}
 	const certain = order.InNever
-	knownSince := map[scopeAndNumber]int64{} // the first return of an operation that shows the number, or certain
+	knownSince := map[logAndPosition]int64{} // the first return of an operation that shows the number, or certain
 	for op, idle := range n.mayBeIdle {
 		if idle && numbering.Place[op] != order.InNever {
 			knownSince[groupOf(op)] = order.OutNever

@@ -3,10 +3,10 @@ package oracles
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/phrase"
 )
 
 // findDuplicates applies unique, which says that a store gives out each value of the named hints once. Two acknowledged
@@ -48,8 +48,7 @@ func (d *document) findDuplicates(v *history.View, r *order.Rules, s scope) {
 		} else if d.inOneBatch(v, j, i) {
 			continue
 		} else if !v.Siblings(j, i) { // the parts of one write, such as of a clear of all keys, share its hints
-			values, _ := hintTexts(v, i, names)
-			shared := pairsText(names, values)
+			shared := describeHints(v, i, names)
 			r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", shared), j, i)
 		}
 	}
@@ -65,22 +64,10 @@ func (d *document) inOneBatch(v *history.View, a, b int32) bool {
 	return placeOfA == placeOfB || !hasA || !hasB
 }
 
-// hintTexts are the values of some hints of an operation that has all of them.
-func hintTexts(v *history.View, i int32, names []string) (texts []string, ok bool) {
-	for _, name := range names {
-		text, ok := v.Hints[name].Text(i)
-		if !ok {
-			return nil, false
-		}
-		texts = append(texts, text)
-	}
-	return texts, true
-}
-
-func pairsText(names, values []string) string {
-	var parts []string
-	for k, n := range names {
-		parts = append(parts, n+" "+values[k])
-	}
-	return strings.Join(parts, " and ")
+// describeHints returns some hints of an operation that has all of them, such as "term 2 and index 7".
+func describeHints(v *history.View, op int32, names []string) string {
+	return phrase.Join(names, " and ", func(name string) string {
+		text, _ := v.Hints[name].Text(op)
+		return name + " " + text
+	})
 }

@@ -106,7 +106,7 @@ func (d *document) readHints(v *history.View) (read *history.View, ranked []stri
 // numberStrings replaces the strings of the named hints by integers that keep only their equality. They count from 1
 // in the order of appearance, so a name that is used again after a delete looks like a version that starts again.
 func numberStrings(hints history.Columns, names []string) {
-	numbers := map[string]int64{}
+	numbers := map[string]int32{}
 	for _, name := range names {
 		column := hints[name]
 		if column == nil {
@@ -117,10 +117,8 @@ func numberStrings(hints history.Columns, names []string) {
 			if !isString || saysNone(column, op) {
 				return 0, false
 			}
-			if numbers[text] == 0 {
-				numbers[text] = int64(len(numbers)) + 1
-			}
-			return numbers[text], true
+			number, _ := algo.Number(numbers, text)
+			return int64(number) + 1, true
 		})
 	}
 }
@@ -201,22 +199,14 @@ func (d *document) firstMisfit(name string, column *history.Column) (op int32, p
 }
 
 // fitsType reports whether the hint of op has the type typ. written is the notation of an integer or a position.
-func fitsType(typ rule.Type, written *notation.Notation, column *history.Column, op int32) (ok bool) {
-	switch typ {
-	case rule.Str:
-		_, ok = column.Str(op)
-	case rule.Ints:
-		_, ok = column.List(op)
-	case rule.Object:
-		_, ok = column.Object(op)
-	default:
-		if written == notation.Int {
-			_, ok = column.Int(op)
-		}
-		if !ok {
-			_, ok = written.KeyOf(column, op)
-		}
+func fitsType(typ rule.Type, written *notation.Notation, column *history.Column, op int32) bool {
+	if typ != rule.Int && typ != rule.Position {
+		return typ.HeldBy(column, op)
 	}
+	if written == notation.Int && rule.Int.HeldBy(column, op) {
+		return true
+	}
+	_, ok := written.KeyOf(column, op)
 	return ok
 }
 

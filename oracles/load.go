@@ -116,7 +116,8 @@ func (l *loader) document(root *strictyaml.Node) (*document, error) {
 	}
 	// Fields come first: everything after them uses their types.
 	for _, step := range []func(*strictyaml.Node) error{
-		l.header, l.fields, l.lists, l.scope, l.ordering, l.rules, l.facts, l.design,
+		l.header, l.fields, l.lists, l.scope, l.ordering, l.rules,
+		l.unique, l.readsFrom, l.deps, l.staleness, l.countsChanges, l.design,
 	} {
 		if err := step(root); err != nil {
 			return nil, err

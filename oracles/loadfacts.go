@@ -11,16 +11,6 @@ import (
 	"pinyon/oracles/rule"
 )
 
-// facts reads unique, reads_from, deps, staleness and counts_changes.
-func (l *loader) facts(root *strictyaml.Node) error {
-	for _, step := range []func(*strictyaml.Node) error{l.unique, l.readsFrom, l.deps, l.staleness, l.countsChanges} {
-		if err := step(root); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (l *loader) countsChanges(root *strictyaml.Node) (err error) {
 	n := root.Get("counts_changes")
 	if n == nil {

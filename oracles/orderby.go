@@ -60,7 +60,10 @@ func (l *loader) ordering(root *strictyaml.Node) error {
 	}
 	o.soft, o.ties = strength == 1, Ties(t)
 	l.doc.orderBy = o
-	return l.only(root, o)
+	if only := root.Get("only"); only != nil {
+		o.only, err = l.names(only, "only")
+	}
+	return err
 }
 
 func (l *loader) orderByKind(n *strictyaml.Node, o *orderBy) (err error) {
@@ -112,16 +115,6 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 		parts = append(parts, part{name, typ})
 	}
 	return parts, nil
-}
-
-func (l *loader) only(root *strictyaml.Node, o *orderBy) error {
-	n := root.Get("only")
-	if n == nil {
-		return nil
-	}
-	var err error
-	o.only, err = l.names(n, "only")
-	return err
 }
 
 // names reads a list of operation names.
@@ -189,8 +182,7 @@ func (p *places) usesWriteHints(i int32) bool { return p.byWriteHints != nil && 
 // describe returns the hints that give operation i its place, such as "term 2 and index 7".
 func (p *places) describe(i int32) string {
 	parts, _ := p.at(i)
-	values, _ := hintTexts(p.v, i, partNames(parts))
-	return pairsText(partNames(parts), values)
+	return describeHints(p.v, i, partNames(parts))
 }
 
 // at returns the hints that give operation i its place.
@@ -407,16 +399,12 @@ func (p *places) noteGaps(r *order.Rules) {
 
 // names names the hints for people.
 func (o *orderBy) names() string {
-	join := func(parts []part) string {
-		return phrase.Join(parts, " or ", func(q part) string { return q.name })
-	}
+	join := func(parts []part) string { return strings.Join(partNames(parts), " or ") }
 	if o.read == nil {
 		return join(o.write) + " (writes)"
 	}
 	if (len(o.write) > 1 || len(o.read) > 1) && join(o.write) != join(o.read) {
-		list := func(parts []part) string {
-			return phrase.Join(parts, ", ", func(q part) string { return q.name })
-		}
+		list := func(parts []part) string { return strings.Join(partNames(parts), ", ") }
 		return "a hint (writes need " + list(o.write) + "; reads need " + list(o.read) + ")"
 	}
 	return either(join(o.write), join(o.read))

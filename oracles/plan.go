@@ -27,9 +27,6 @@ func Plan(path string, data []byte) (lines []PlanLine, allKeys bool, err error) 
 	return d.plan(), d.allKeys, nil
 }
 
-// ManyPairs is the number of asked pairs above which a check says so.
-const ManyPairs = manyPairs
-
 func (d *document) plan() (lines []PlanLine) {
 	strength := map[bool]string{false: "hard", true: "soft"}
 	if o := d.orderBy; o != nil {

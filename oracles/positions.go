@@ -206,12 +206,7 @@ func (n *numberedView) possibleExpiries() map[int32]bool {
 }
 
 func (n *numberedView) hasPendingWrite() bool {
-	for op, pending := range n.Info {
-		if pending && !n.Read[op] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(n.Positions(), func(op int32) bool { return n.Info[op] && !n.Read[op] })
 }
 
 // needsNoPosition reports whether the store may perform a write without giving it a number of its own.
@@ -258,10 +253,7 @@ func (n *numberedView) growsAlong(clock *order.Clock, position []int64) bool {
 	order.SortBy(ops, clock.In)
 	highest := slices.Repeat([]int64{order.InNever}, max(1, len(n.KeyName))) // by key, or for all in the first entry
 	for _, op := range ops {
-		log := n.Key[op]
-		if n.allKeys {
-			log = 0
-		}
+		log := n.logOf(op)
 		if position[op] < highest[log] {
 			return false
 		}

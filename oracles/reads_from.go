@@ -336,8 +336,7 @@ func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 
 // hintOf returns the name of a hint, and its value on op as it was recorded.
 func (w *namedWrites) hintOf(name string, op int32) string {
-	text, _ := w.Hints[name].Text(op)
-	return name + " " + text
+	return describeHints(w.View, op, []string{name})
 }
 
 // recentOps is how many operations before a read are searched first for a rewrite of its value.

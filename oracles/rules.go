@@ -290,11 +290,11 @@ func (s *splitter) some(i int32, get func(c rule.Compare) (int64, bool)) bool {
 
 // Up to maxPairs pairs are looked at one by one, which are those of 2,000
 // operations; of more, sampled ones. A rule that will be asked for more than
-// manyPairs says so.
+// ManyPairs says so.
 const (
 	maxPairs  = 2000 * 1999 / 2
 	sampled   = 500_000
-	manyPairs = 100_000_000
+	ManyPairs = 100_000_000
 )
 
 // pairs is the relation of a rule that is asked pair by pair. It is checked
@@ -340,7 +340,7 @@ func (p *pairRule) pairs(v *history.View, b *rule.Bound, in scope, r *order.Rule
 		}
 		r.Notice("rule %s could not be evaluated for %d of %d %s", p.label(), unknown, asked, of)
 	}
-	if n := 2 * pairsOf(gs); n > manyPairs {
+	if n := 2 * pairsOf(gs); n > ManyPairs {
 		_, why := p.rule.Plan()
 		r.Notice("rule %s is evaluated pair by pair, for up to %d pairs, "+
 			"because %s (see pinyon oracles FILE --explain-plan)", p.label(), n, why)

@@ -69,14 +69,7 @@ func (d *document) scopeIn(v *history.View, r *order.Rules) scope {
 	if d.shardHints == nil {
 		return s
 	}
-	codes := map[string]int64{}
-	s.shard = numbered(v, func(op int32) (int64, bool) {
-		text, ok := d.identity(v, op, d.shardHints)
-		if _, known := codes[text]; !known {
-			codes[text] = int64(len(codes))
-		}
-		return codes[text], ok
-	})
+	s.shard = numberedTexts(v, func(op int32) (string, bool) { return d.identity(v, op, d.shardHints) })
 	s.moves = make([]bool, len(v.KeyName))
 	firstShard := slices.Repeat([]int32{-1}, len(v.KeyName))
 	hints := d.sortedHints()

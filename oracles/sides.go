@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -75,9 +76,7 @@ func numbered(v *history.View, gets ...func(i int32) (int64, bool)) []int32 {
 				continue
 			}
 			if at := [2]int64{int64(group), n}; at != last {
-				if code, ok = codes[at]; !ok {
-					code, codes[at] = int32(len(codes)), int32(len(codes))
-				}
+				code, _ = algo.Number(codes, at)
 				last = at
 			}
 			groups[i] = code
@@ -86,15 +85,18 @@ func numbered(v *history.View, gets ...func(i int32) (int64, bool)) []int32 {
 	return groups
 }
 
-// longest is the length of the longest array of a column.
-func longest(v *history.View, c *history.Column) (n int) {
-	for i := range int32(v.N) {
-		if list, ok := c.List(i); ok {
-			n = max(n, len(list))
-		}
-	}
-	return n
+// numberedTexts is numbered for one text.
+func numberedTexts(v *history.View, textOf func(op int32) (string, bool)) []int32 {
+	codes := map[string]int32{}
+	return numbered(v, func(op int32) (int64, bool) {
+		text, ok := textOf(op)
+		code, _ := algo.Number(codes, text)
+		return int64(code), ok
+	})
 }
+
+// longest is the length of the longest array of a column.
+func longest(v *history.View, c *history.Column) int { return slices.Max(append(lengthsOf(v, c), 0)) }
 
 // lengthsOf are the lengths of the arrays of a column that have elements, ascending.
 func lengthsOf(v *history.View, c *history.Column) (lengths []int) {

@@ -98,7 +98,7 @@ func skyrosOrder(v *history.View, r *order.Rules, comparesLogs bool) error {
 	view, done, log := v.Hints["view"].Int, v.Hints["CIdx"].Int, v.Hints["DIdx"]
 	write := func(i int32) bool { return !v.Read[i] }
 	read := func(i int32) bool { return v.Read[i] }
-	leader := func(i int32) (int64, bool) { l, ok := v.Hints["leader"].Int(i); return l, ok }
+	leader := v.Hints["leader"].Int
 	atLeader := func(i int32) (int64, bool) {
 		l, ok := leader(i)
 		n, has := log.At(i, l)

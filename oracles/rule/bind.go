@@ -54,24 +54,18 @@ func (c *cond) bind(v *history.View) func(a, b int32) Tri {
 	case token.LAND:
 		l, r := c.l.bind(v), c.r.bind(v)
 		return func(a, b int32) Tri {
-			if t := l(a, b); t != True {
-				if t == False {
-					return False
-				}
+			if t := l(a, b); t != False {
 				return min(t, r(a, b))
 			}
-			return r(a, b)
+			return False
 		}
 	case token.LOR:
 		l, r := c.l.bind(v), c.r.bind(v)
 		return func(a, b int32) Tri {
-			if t := l(a, b); t != False {
-				if t == True {
-					return True
-				}
+			if t := l(a, b); t != True {
 				return max(t, r(a, b))
 			}
-			return r(a, b)
+			return True
 		}
 	}
 	return c.cmp.bind(v)
@@ -123,37 +117,17 @@ func (o *operand) plain() bool {
 	return !o.konst && !o.loop && !o.built && o.index == nil && o.l == nil && o.typ == Int
 }
 
-// bindColumns is bindInts for the commonest case, a hint of a against a hint of
-// b, without two more calls; != and == are less common and not unrolled.
+// bindColumns is bindInts for the commonest case, a hint of a against a hint of b, without two more calls.
 func bindColumns(v *history.View, l, r *operand, mask uint8) func(a, b int32) Tri {
 	x, y := v.Hints[l.name], v.Hints[r.name]
-	if x == nil || y == nil {
-		return func(_, _ int32) Tri { return Unknown }
-	}
-	switch mask {
-	case less:
-		return func(a, b int32) Tri {
-			m, okM := x.Int(a)
-			n, okN := y.Int(b)
-			if okM && okN {
-				return triOf(m < n)
-			}
+	return func(a, b int32) Tri {
+		m, okM := x.Int(a)
+		n, okN := y.Int(b)
+		if !okM || !okN {
 			return Unknown
 		}
-	case less | equal:
-		return func(a, b int32) Tri {
-			m, okM := x.Int(a)
-			n, okN := y.Int(b)
-			if okM && okN {
-				return triOf(m <= n)
-			}
-			return Unknown
-		}
-	case greater, greater | equal:
-		flipped := bindColumns(v, r, l, mirror(mask))
-		return func(a, b int32) Tri { return flipped(b, a) }
+		return triOf(mask&order(m, n) != 0)
 	}
-	return bindInts(l.ints(v), r.ints(v), mask)
 }
 
 // mirror turns "x op y" into the operator of "y op x".

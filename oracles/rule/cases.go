@@ -169,7 +169,7 @@ func (b *Bound) unmetAs(of side) string {
 		if hint.own() != of || slices.Contains(asked, text) {
 			continue
 		}
-		if isUnmet(text, func(op int32) bool { return hint.declared.heldBy(hint.column(b.view), op) }) {
+		if isUnmet(text, func(op int32) bool { return hint.declared.HeldBy(hint.column(b.view), op) }) {
 			return "no operation " + phrase.And(asked)
 		}
 	}

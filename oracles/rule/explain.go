@@ -3,10 +3,10 @@ package rule
 import (
 	"fmt"
 	"go/token"
-	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -88,10 +88,7 @@ func (b *Bound) values(c *comparison, want bool, x, y int32, parts *[]string) {
 	if !want && c.l.typ == Object { // they may be concurrent
 		part = fmt.Sprintf("not %s %s %s", b.text(c.l, x, y), c.op, b.text(c.r, x, y))
 	}
-	if slices.Contains(*parts, part) {
-		return
-	}
-	*parts = append(*parts, part)
+	*parts = algo.AppendNew(*parts, part)
 }
 
 // text returns an operand's value as people read it.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -176,17 +177,14 @@ func (c *compiler) count(q *quantifier, text string, at int) error {
 
 // bind finds the elements of the domain in v.
 func (q *quantifier) bind(v *history.View) {
-	for _, n := range q.list {
-		q.elements = append(q.elements, &operand{typ: Int, konst: true, num: n})
-	}
+	q.elements = algo.Map(q.list, func(n int64) *operand { return &operand{typ: Int, konst: true, num: n} })
 	if q.over == nil {
 		return
 	}
 	q.column = v.Hints[q.over.name]
 	if q.over.typ == Object {
-		for _, name := range entryNames(v, q.over) {
-			q.elements = append(q.elements, &operand{typ: Str, konst: true, str: name})
-		}
+		named := func(name string) *operand { return &operand{typ: Str, konst: true, str: name} }
+		q.elements = algo.Map(entryNames(v, q.over), named)
 		return
 	}
 	for i := range int32(v.N) {

@@ -161,11 +161,11 @@ func (b *Bound) hintsBySide() (hints [2][]*operand) {
 }
 
 func (b *Bound) hasAll(hints []*operand, op int32) bool {
-	return !slices.ContainsFunc(hints, func(o *operand) bool { return !o.declared.heldBy(o.column(b.view), op) })
+	return !slices.ContainsFunc(hints, func(o *operand) bool { return !o.declared.HeldBy(o.column(b.view), op) })
 }
 
-// heldBy reports whether an operation has a hint of type t.
-func (t Type) heldBy(c *history.Column, op int32) (ok bool) {
+// HeldBy reports whether an operation has a hint of type t.
+func (t Type) HeldBy(c *history.Column, op int32) (ok bool) {
 	switch t {
 	case Int:
 		_, ok = c.Int(op)

@@ -4,10 +4,10 @@ package rule
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -22,9 +22,7 @@ func (b *Bound) Samples() (clauses []string) {
 			visit(o.l)
 			visit(o.r)
 		default:
-			if clause := b.sampleOf(o); !slices.Contains(clauses, clause) {
-				clauses = append(clauses, clause)
-			}
+			clauses = algo.AppendNew(clauses, b.sampleOf(o))
 		}
 		return false
 	}
@@ -48,9 +46,7 @@ func (b *Bound) sampleOf(field *operand) string {
 	}
 	var values []string
 	for op := int32(0); int(op) < b.view.N && len(values) <= maxValues; op++ {
-		if value := phrase.Printable(phrase.Clip(textOf(op), maxLength)); !slices.Contains(values, value) {
-			values = append(values, value)
-		}
+		values = algo.AppendNew(values, phrase.Printable(phrase.Clip(textOf(op), maxLength)))
 	}
 	if len(values) > maxValues {
 		values[maxValues] = "another value"

@@ -6,8 +6,8 @@
 
 - rule: Redis offsets are compared within one replication ID.
   file: databases.go
-  old: 'return numberOf[id], ok'
-  new: 'return 0, ok'
+  old: 'numberedTexts(v, replidOf)'
+  new: 'numberedTexts(v, func(i int32) (string, bool) { _, ok := replidOf(i); return "", ok })'
   test: TestBuiltinsEqualTheirFiles
 
 - rule: Writes of different rows may share an LSN.
