@@ -166,7 +166,17 @@ func (c *checker) newExecution(uses *spec.CellUses, rule readRule, kind spec.Kin
 		return c.Holds(c.subject.View, a, b) ||
 			rule >= prefixView && (c.file.byPositions.mustBeInSnapshot(a, b) || c.file.sawByHints(a, b))
 	}
-	e := newExecution(uses, rule, mustSee, c.extra)
+	n := len(uses.Steps)
+	e := &execution{
+		uses:        uses,
+		rule:        rule,
+		levelOrders: mustSee,
+		hintsOrder:  c.extra,
+		variants:    make([][]variant, n),
+		place:       slices.Repeat([]int{-1}, n),
+		versions:    make([][]version, len(uses.Key)),
+		sources:     make([][]int32, n),
+	}
 	e.respectsOrder = func(order []int32) bool {
 		v := c.subject.View
 		whole := &piece{Definition: c.Definition, subject: c.subject, part: v.Positions(), view: v}

@@ -69,20 +69,6 @@ type execution struct {
 	tries int
 }
 
-func newExecution(uses *spec.CellUses, rule readRule, levelOrders, hintsOrder func(a, b int32) bool) *execution {
-	n := len(uses.Steps)
-	return &execution{
-		uses:        uses,
-		rule:        rule,
-		levelOrders: levelOrders,
-		hintsOrder:  hintsOrder,
-		variants:    make([][]variant, n),
-		place:       slices.Repeat([]int{-1}, n),
-		versions:    make([][]version, len(uses.Key)),
-		sources:     make([][]int32, n),
-	}
-}
-
 // commitsFirst reports whether the level or the hints require a to commit before b.
 func (e *execution) commitsFirst(a, b int32) bool {
 	return e.levelOrders(a, b) || a != b && e.hintsOrder != nil && e.hintsOrder(a, b)

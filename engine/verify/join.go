@@ -36,10 +36,7 @@ func (c *checker) joinAll() Result {
 		return cannot("%v", err)
 	}
 	// The operations that never happened constrain nothing.
-	var placed []int32
-	for _, order := range c.orders {
-		placed = append(placed, order...)
-	}
+	placed := slices.Concat(c.orders...)
 	joined := leveldef.NewRelation(len(placed), func(a, b int32) bool { return r.Has(placed[a], placed[b]) })
 	for at := 0; len(c.orders) > 0; c.orders = c.orders[1:] {
 		for i := 1; i < len(c.orders[0]); i++ {

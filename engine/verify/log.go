@@ -295,7 +295,4 @@ func (w *logWalk) after(from stateSet, ops []int32) (next stateSet) {
 	return slices.Compact(next)
 }
 
-func (s stateSet) has(state int32) bool {
-	_, found := slices.BinarySearch(s, state)
-	return found
-}
+func (s stateSet) has(state int32) bool { return isMember(s, state) }

@@ -53,8 +53,6 @@ type refuter struct {
 	step    map[[2]int32]bool
 }
 
-func (r *refuter) name(x int32) string { return r.sights.name(x) }
-
 // ofProcess prepares a proof about the order of one process. At pram, the reads
 // of other processes have no part in it. At causal-memory, updates that are not
 // in the causal past of the process, as far as that is sure, have none.

@@ -89,7 +89,7 @@ func (g *keyGroups) meetAt(key int32, isTried func(place int) bool) bool {
 	alone := branches[0].state // the state without any meeting
 	for place, op := range r.ops[key] {
 		_, isLegal := r.machine.Step(alone, op)
-		alone = r.states[key][place]
+		alone = r.after[op].state
 		if g.members[op] != nil {
 			for i := range branches {
 				branches[i].open = append(slices.Clip(branches[i].open), op)

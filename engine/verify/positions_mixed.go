@@ -47,10 +47,7 @@ func (p *positioned) isOnlyMixed(x, read int32) bool { return p.isMixed[x] && !p
 
 // hasNoChange reports whether the key stays the same from a read up to and including the later operation x.
 func (r *replay) hasNoChange(read, x int32) bool {
-	key := r.view.Key[read]
-	first := r.index[read]
-	last := r.index[x]
-	return r.epochs[key][first] == r.epochs[key][last] && r.changes[key][first] == r.changes[key][last]
+	return r.after[read].epoch == r.after[x].epoch && r.after[read].changes == r.after[x].changes
 }
 
 // goesBackAcrossWrite reports whether the edges are a cycle through a write that changed its key. Each edge must lead to

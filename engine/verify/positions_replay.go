@@ -15,34 +15,36 @@ type replay struct {
 	*positioned
 	machine      spec.Machine
 	order        []int32
-	indexInOrder map[int32]int     // by operation
-	ops          map[int32][]int32 // by key, in the order
-	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
-	// a position. changes counts all that changed the state. pendingWrites counts those that are pending, whatever they
-	// changed.
-	states, epochs, changes, pendingWrites map[int32][]int32
-	index                                  map[int32]int  // by operation, into those lists
-	isChange                               map[int32]bool // by operation
+	indexInOrder map[int32]int      // by operation
+	ops          map[int32][]int32  // by key, in the order
+	index        map[int32]int      // by operation, into ops
+	after        map[int32]progress // by operation: that of its key, up to and including the operation
+	isChange     map[int32]bool     // by operation
 	// sameAs is a union-find forest of the operations that must have seen one state. A root leads to itself.
 	sameAs map[int32]int32
 	// seenBy has, for an operation of sameAs, reads without a position that stand before it, although they must see it.
 	seenBy map[int32][]int32
 }
 
+// progress is what an order has done to a key up to some operation.
+type progress struct {
+	state         int32
+	epoch         int32 // counts the writes that occupy a position
+	changes       int32 // counts all that changed the state
+	pendingWrites int32 // counts those that are pending, whatever they changed
+}
+
 func (p *positioned) newReplay(machine spec.Machine) *replay {
 	return &replay{
-		positioned:    p,
-		machine:       machine,
-		indexInOrder:  map[int32]int{},
-		ops:           map[int32][]int32{},
-		states:        map[int32][]int32{},
-		epochs:        map[int32][]int32{},
-		changes:       map[int32][]int32{},
-		pendingWrites: map[int32][]int32{},
-		index:         map[int32]int{},
-		isChange:      map[int32]bool{},
-		sameAs:        map[int32]int32{},
-		seenBy:        map[int32][]int32{},
+		positioned:   p,
+		machine:      machine,
+		indexInOrder: map[int32]int{},
+		ops:          map[int32][]int32{},
+		after:        map[int32]progress{},
+		index:        map[int32]int{},
+		isChange:     map[int32]bool{},
+		sameAs:       map[int32]int32{},
+		seenBy:       map[int32][]int32{},
 	}
 }
 
@@ -142,58 +144,50 @@ func (r *replay) goesBack(
 
 func (r *replay) step(x int32) {
 	key := r.view.Key[x]
-	n := len(r.states[key])
-	state := r.machine.Init(key)
-	var epoch, changes, pendingWrites int32
+	n := len(r.ops[key])
+	now := progress{state: r.machine.Init(key)}
 	if n > 0 {
-		state = r.states[key][n-1]
-		epoch = r.epochs[key][n-1]
-		changes = r.changes[key][n-1]
-		pendingWrites = r.pendingWrites[key][n-1]
+		now = r.after[r.ops[key][n-1]]
 	}
 	if r.view.Info[x] && !r.view.Read[x] {
-		pendingWrites++
+		now.pendingWrites++
 	}
 	if r.occupies(x) {
-		epoch++
+		now.epoch++
 	}
-	if next, isLegal := r.machine.Step(state, x); isLegal {
-		if !r.view.Read[x] && !spec.MayLeaveUnchanged(r.machine, state, x, next) {
-			changes++
+	if next, isLegal := r.machine.Step(now.state, x); isLegal {
+		if !r.view.Read[x] && !spec.MayLeaveUnchanged(r.machine, now.state, x, next) {
+			now.changes++
 			r.isChange[x] = true
 		}
-		state = next
+		now.state = next
 	} else if !r.view.Read[x] { // in a commit order, it may have read an older snapshot
 		r.isChange[x] = true
 	}
+
 	r.indexInOrder[x] = len(r.order)
 	r.order = append(r.order, x)
 	r.index[x] = n
 	r.ops[key] = append(r.ops[key], x)
-	r.states[key] = append(r.states[key], state)
-	r.epochs[key] = append(r.epochs[key], epoch)
-	r.changes[key] = append(r.changes[key], changes)
-	r.pendingWrites[key] = append(r.pendingWrites[key], pendingWrites)
+	r.after[x] = now
 }
 
 // agree reports whether the read and the later operation x of its key may have seen the same state. Unless isStrict lets
 // their places decide, it records the pair, and groupsMeet will test their results.
 func (r *replay) agree(read, x int32, isStrict bool) bool {
-	key := r.view.Key[read]
-	epochs := r.epochs[key]
-	first := r.index[read]
-	last := r.index[x]
+	first := r.after[read]
+	last := r.after[x]
 	switch {
 	case !isStrict && !r.hasPosition(read): // it may as well stand beside x
 		r.join(x, x)
 		r.seenBy[x] = append(r.seenBy[x], read)
 		return true
 	case r.view.Effect(read).OnKey != nil: // the object has other keys, whose writes may stand in between
-	case epochs[first] != epochs[last]:
+	case first.epoch != last.epoch:
 		return false
 	case isStrict:
 		// A pending write that changes nothing could be left out, unless it hides which write a read saw.
-		return r.changes[key][first] == r.changes[key][last] && r.pendingWrites[key][first] == r.pendingWrites[key][last]
+		return first.changes == last.changes && first.pendingWrites == last.pendingWrites
 	}
 	wereJoined := r.root(read) == r.root(x)
 	r.join(read, x)
@@ -201,11 +195,11 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 		distance, ok := r.distance(of, read, x)
 		return ok && distance > 0
 	})
-	if !areApart || wereJoined && r.changes[key][first] == r.changes[key][last] { // this avoids quadratic time
+	if !areApart || wereJoined && first.changes == last.changes { // this avoids quadratic time
 		return true
 	}
 	// A key that changed between the two positions, and changed back, was not in the same state.
-	for _, op := range r.ops[key][first:last] {
+	for _, op := range r.ops[r.view.Key[read]][r.index[read]:r.index[x]] {
 		if r.liesBetween(op, read, x) {
 			r.join(read, op)
 		}

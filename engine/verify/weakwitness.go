@@ -80,9 +80,6 @@ type witness struct {
 	line  []int32 // a topological order of causality
 }
 
-// name resolves which embedded type names operations.
-func (w *witness) name(x int32) string { return w.sights.name(x) }
-
 // readSaw checks what operations are said to have seen: one thing each, that
 // they may have seen, and that happened; every answered one that names a value
 // says so.
