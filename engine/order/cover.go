@@ -9,7 +9,7 @@ import (
 // end of the first chain whose last operation precedes it. Any order of offering
 // them gives valid chains; that of their calls gives few. Once stop says so the
 // rest is left out.
-func (g *Graph) cover(call []int64, ends chainEnds, stop func() bool) {
+func (g *Graph) cover(call []int64, stop func() bool) {
 	g.chain, g.pos = make([]int32, g.N), make([]int32, g.N)
 	var offer []int32
 	for i := range int32(g.N) {
@@ -19,69 +19,54 @@ func (g *Graph) cover(call []int64, ends chainEnds, stop func() bool) {
 		}
 	}
 	SortBy(offer, call)
+	ends := g.newChainEnds()
 	for _, x := range offer {
 		if stop != nil && stop() {
 			return
 		}
-		j := ends.first(x)
-		if j < 0 {
-			j = len(g.Chains)
+		j := g.firstChainBefore(x, ends)
+		if j == len(g.Chains) {
 			g.Chains = append(g.Chains, nil)
 		}
 		g.chain[x], g.pos[x] = int32(j), int32(len(g.Chains[j]))
 		g.Chains[j] = append(g.Chains[j], x)
-		ends.set(j, x)
-	}
-}
-
-// chainEnds are the last operations of chains.
-type chainEnds interface {
-	first(x int32) int      // the first chain whose end precedes x; -1: none
-	set(chain int, x int32) // x is the end of a chain, which may be the next new one
-}
-
-// newChainEnds avoids asking every chain where it can. If reads are in no session, many of them need a chain of their
-// own, and that would take quadratic time.
-func (g *Graph) newChainEnds() chainEnds {
-	var ends endsByClock
-	for _, c := range g.clocks {
-		if c.Within == nil {
-			ends = append(ends, clockEnds{clock: c.Clock})
+		for i := range ends {
+			ends[i].set(j, x)
 		}
 	}
-	if len(ends) < len(g.Sources) {
-		return &anyEnds{graph: g}
+}
+
+// newChainEnds returns the ends of the chains under each clock, or nil unless hard order is just clocks without groups.
+// They avoid asking every chain. If reads are in no session, many of them need a chain of their own, and that would take
+// quadratic time.
+func (g *Graph) newChainEnds() []clockEnds {
+	if len(g.general) > 0 || slices.ContainsFunc(g.clocks, func(c *clockIndex) bool { return c.Within != nil }) {
+		return nil
+	}
+	ends := make([]clockEnds, len(g.clocks))
+	for i, c := range g.clocks {
+		ends[i].clock = c.Clock
 	}
 	return ends
 }
 
-// endsByClock are ends under several clocks without groups.
-type endsByClock []clockEnds
-
-func (e endsByClock) first(x int32) int {
-	first := -1
-	for i := range e {
-		if chain := e[i].first(x); chain >= 0 && (first < 0 || chain < first) {
-			first = chain
+// firstChainBefore returns the first chain whose end precedes x, or else the number of chains.
+func (g *Graph) firstChainBefore(x int32, ends []clockEnds) int {
+	first := len(g.Chains)
+	for i := range ends {
+		if chain := ends[i].first(x); chain >= 0 {
+			first = min(first, chain)
+		}
+	}
+	if ends == nil {
+		for j, chain := range g.Chains {
+			if g.Precedes(chain[len(chain)-1], x) {
+				return j
+			}
 		}
 	}
 	return first
 }
-
-func (e endsByClock) set(chain int, x int32) {
-	for i := range e {
-		e[i].set(chain, x)
-	}
-}
-
-// anyEnds asks every chain.
-type anyEnds struct{ graph *Graph }
-
-func (e *anyEnds) first(x int32) int {
-	return slices.IndexFunc(e.graph.Chains, func(ch []int32) bool { return e.graph.Precedes(ch[len(ch)-1], x) })
-}
-
-func (e *anyEnds) set(int, int32) {}
 
 // clockEnds are ends under one clock without groups: a tree of the least Out
 // below each node, as thousands of operations may overlap.

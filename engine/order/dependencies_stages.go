@@ -182,12 +182,7 @@ func SurelyObeyed(rel Relation, ops []int32) bool {
 			return SurelyObeyed(r.Relation, ops)
 		}
 		byKey := algo.Group(int(slices.Max(keys))+1, ops, func(op int32) int32 { return r.key[op] })
-		for key := range byKey.Len() {
-			if !SurelyObeyed(r.Relation, byKey.Of(key)) {
-				return false
-			}
-		}
-		return true
+		return algo.All(byKey.NonEmpty(), func(ofKey []int32) bool { return SurelyObeyed(r.Relation, ofKey) })
 	}
 	return false
 }

@@ -42,7 +42,7 @@ type Graph struct {
 func NewIntervalGraph(sources []Source, optional []bool, call, in, out []int64) *Graph {
 	g := &Graph{N: len(in), Sources: sources, Optional: optional, interval: true}
 	g.clocks = []*clockIndex{newClockIndex(&Clock{In: in, Out: out}, optional)}
-	g.cover(call, &clockEnds{clock: g.clocks[0].Clock}, nil)
+	g.cover(call, nil)
 	return g
 }
 
@@ -73,7 +73,7 @@ func NewGraph(n int, sources []Source, optional []bool, call []int64, stop func(
 			g.general = append(g.general, i)
 		}
 	}
-	g.cover(call, g.newChainEnds(), stop)
+	g.cover(call, stop)
 	g.starts = make([][]need, n)
 	b := &starter{Graph: g, stop: stop}
 	b.direct()

@@ -36,12 +36,7 @@ func index(rel Relation, list []int32) func(x, floor int32) int32 {
 		return ix.Index(list)
 	}
 	return func(x, floor int32) int32 {
-		for m := int32(len(list)) - 1; m >= floor; m-- {
-			if list[m] != x && rel.Precedes(list[m], x) {
-				return m
-			}
-		}
-		return -1
+		return lastOf(floor, int32(len(list)), func(m int32) bool { return list[m] != x && rel.Precedes(list[m], x) })
 	}
 }
 

@@ -6,6 +6,7 @@ package order
 
 import (
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -83,14 +84,7 @@ func (l *Log) Need(op int32) Need { return l.needs[op] }
 func (l *Log) FreePosition(key int32, count int64) int64 {
 	occupied := l.occupied[l.logOf(key)]
 	// occupied[i]-i-1 counts the free positions below occupied[i], and so never decreases.
-	below, above := 0, len(occupied)
-	for below < above {
-		if middle := (below + above) / 2; occupied[middle]-int64(middle)-1 < count {
-			below = middle + 1
-		} else {
-			above = middle
-		}
-	}
+	below := sort.Search(len(occupied), func(i int) bool { return occupied[i]-int64(i)-1 >= count })
 	return count + int64(below)
 }
 

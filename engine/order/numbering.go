@@ -49,18 +49,10 @@ func (r *Rules) MayBeIdle(op int32) bool {
 func (n Numbering) slice(keep []int32) Numbering {
 	sliced := n
 	sliced.Place = pick(n.Place, keep)
-	if n.MayBeIdle != nil {
-		sliced.MayBeIdle = pick(n.MayBeIdle, keep)
-	}
-	if n.CannotStart != nil {
-		sliced.CannotStart = pick(n.CannotStart, keep)
-	}
-	if n.RecordedKey != nil {
-		sliced.RecordedKey = pick(n.RecordedKey, keep)
-	}
-	if n.KeepsKey != nil {
-		sliced.KeepsKey = pick(n.KeepsKey, keep)
-	}
+	sliced.MayBeIdle = pick(n.MayBeIdle, keep)
+	sliced.CannotStart = pick(n.CannotStart, keep)
+	sliced.RecordedKey = pick(n.RecordedKey, keep)
+	sliced.KeepsKey = pick(n.KeepsKey, keep)
 	if n.CountsAsIdle != nil {
 		sliced.CountsAsIdle = func(op int32) bool { return n.CountsAsIdle(keep[op]) }
 	}

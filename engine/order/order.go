@@ -254,7 +254,7 @@ func (o *Oracle) Apply(r *Rules) error {
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)
 	r.Soft = append(r.Soft, o.adopt(sub.Soft, r.View)...)
 	for _, f := range sub.Findings {
-		if o.AllKeys || oneKeyed(f.Ops, r.View.Key) {
+		if o.AllKeys || together(pick(r.View.Key, f.Ops)) {
 			f.Name = o.Name
 			r.Findings = append(r.Findings, f)
 		}
@@ -283,11 +283,6 @@ func withPendingReads(v *history.View) *history.View {
 		w.Read[x] = w.Read[x] || idle
 	}
 	return &w
-}
-
-// oneKeyed reports whether all operations have one key.
-func oneKeyed(ops, key []int32) bool {
-	return !slices.ContainsFunc(ops, func(x int32) bool { return key[x] != key[ops[0]] })
 }
 
 func (o *Oracle) adopt(sources []Source, v *history.View) []Source {

@@ -57,9 +57,7 @@ func (s *Source) IsExactRead(op int32) bool {
 // LogOfUnplacedWrite returns the group of a write, or -1 if that is unknown. isNumbered says that the write is pending
 // or has no position, but got a new one in that group if it changed something.
 func (s *Source) LogOfUnplacedWrite(op int32) (group int32, isNumbered bool) {
-	if within := s.Relation.(*Clock).Within; within != nil {
-		group = within[op]
-	}
+	group = s.Relation.(*Clock).GroupOf(op)
 	return group, group >= 0 && s.Positions.IsNumbered != nil && s.Positions.IsNumbered(op)
 }
 

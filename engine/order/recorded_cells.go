@@ -42,15 +42,13 @@ func sharingKeys(recorded *history.View, objects []int32) (groups [][]int32) {
 		keyOrObject int32
 		cell        history.Value
 	}
-	index := map[keyOrCell]int{}
+	index := map[keyOrCell]int32{}
 	add := func(at keyOrCell, op int32) {
-		i, known := index[at]
-		if !known {
-			i = len(groups)
-			index[at] = i
+		i, isNew := algo.Number(index, at)
+		if isNew {
 			groups = append(groups, nil)
 		}
-		if !known || groups[i][len(groups[i])-1] != op {
+		if isNew || groups[i][len(groups[i])-1] != op {
 			groups[i] = append(groups[i], op)
 		}
 	}

@@ -150,13 +150,9 @@ func (n *Numbering) countByKey(recorded *history.View, spanning []int32) {
 	}
 	codes := map[int32]int32{} // without the many keys that recorded has for spanning
 	for op, key := range recorded.Key {
-		if n.RecordedKey[op] < 0 {
-			continue
+		if n.RecordedKey[op] >= 0 {
+			n.RecordedKey[op], _ = algo.Number(codes, key)
 		}
-		if _, known := codes[key]; !known {
-			codes[key] = int32(len(codes))
-		}
-		n.RecordedKey[op] = codes[key]
 	}
 }
 

@@ -61,12 +61,9 @@ func sliceAll(sources []Source, keep []int32) []Source {
 }
 
 func (c *Clock) slice(keep []int32) *Clock {
-	d := &Clock{Name: c.Name, Out: pick(c.Out, keep)}
+	d := &Clock{Name: c.Name, Out: pick(c.Out, keep), Within: pick(c.Within, keep)}
 	if d.In = d.Out; len(keep) > 0 && &c.In[0] != &c.Out[0] {
 		d.In = pick(c.In, keep)
-	}
-	if c.Within != nil {
-		d.Within = pick(c.Within, keep)
 	}
 	d.Reason = func(a, b int32) string { return c.Why(keep[a], keep[b]) }
 	return d
@@ -92,7 +89,11 @@ func (e *Edges) slice(keep []int32) Relation {
 	return sliced
 }
 
+// pick returns the entries of a column for the operations keep, or nil if the column is nil.
 func pick[T any](column []T, keep []int32) []T {
+	if column == nil {
+		return nil
+	}
 	picked := make([]T, len(keep))
 	for j, i := range keep {
 		picked[j] = column[i]

@@ -102,8 +102,8 @@
 
 - rule: A chain only takes an operation that its last one precedes.
   file: cover.go
-  old: 'return e.graph.Precedes(ch[len(ch)-1], x) })'
-  new: 'return e.graph.Precedes(ch[0], x) })'
+  old: 'g.Precedes(chain[len(chain)-1], x)'
+  new: 'g.Precedes(chain[0], x)'
   test: TestFrontierEqualsClosure
   args: [-frontier.runs=20000]
 
@@ -369,7 +369,7 @@
 
 - rule: Starts are searched from the end of a chain, not by galloping from its front.
   file: index.go
-  old: "\t\tfor m := int32(len(list)) - 1; m >= floor; m-- {\n\t\t\tif list[m] != x && rel.Precedes(list[m], x) {\n\t\t\t\treturn m\n\t\t\t}\n\t\t}\n\t\treturn -1\n"
+  old: "\t\treturn lastOf(floor, int32(len(list)), func(m int32) bool { return list[m] != x && rel.Precedes(list[m], x) })\n"
   new: "\t\tm := floor\n\t\tfor int(m) < len(list) && list[m] != x && rel.Precedes(list[m], x) {\n\t\t\tm++\n\t\t}\n\t\treturn m - 1\n"
   test: TestFrontierEqualsClosure
   args: [-frontier.runs=20000]
