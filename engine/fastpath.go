@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // coreStates is the number of states up to which a core is searched: that of
@@ -33,14 +34,8 @@ func fastPath(name string, p *paths.Path, doc string) strategy {
 // growingSet adapts the strategy of the path for sets that only grow. Its order may be illegal,
 // and the search that would retell its violations is slow on large sets.
 func growingSet(path strategy) strategy {
-	r := path
-	r.Guesses = true
-	r.Run = func(j *job) (plan.Outcome, error) {
-		o, err := path.Run(j)
-		o.Later.Costly = j.Rules.View.N > retold
-		return o, err
-	}
-	return r
+	path.Guesses = true
+	return costlyAbove(retold, path)
 }
 
 // mostStale is the number of operations up to which the prefixes of a stale register
@@ -56,9 +51,15 @@ func staleRegister(path strategy) strategy {
 		ok, _ := path.Applies(j)
 		return ok, ""
 	}
+	return costlyAbove(mostStale, r)
+}
+
+// costlyAbove adapts a strategy whose violations take long to explain if there are more than so many operations.
+func costlyAbove(ops int, path strategy) strategy {
+	r := path
 	r.Run = func(j *job) (plan.Outcome, error) {
 		o, err := path.Run(j)
-		o.Later.Costly = j.Rules.View.N > mostStale
+		o.Later.Costly = j.Rules.View.N > ops
 		return o, err
 	}
 	return r
@@ -83,13 +84,12 @@ func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 const mostPendingSteps = 1_000_000
 
 // pendingSteps estimates how often a search tries a pending operation: each in every state.
-func (j *job) pendingSteps() (steps int64) {
-	for _, pending := range j.Rules.View.Info {
-		if pending {
-			steps += int64(j.Rules.View.N)
-		}
-	}
-	return steps
+func (j *job) pendingSteps() int64 {
+	return int64(countTrue(j.Rules.View.Info)) * int64(j.Rules.View.N)
+}
+
+func countTrue(column []bool) int {
+	return algo.Count(column, func(isTrue bool) bool { return isTrue })
 }
 
 // convict makes the proof of a violation that a path found, and its
@@ -114,12 +114,7 @@ func (t Task) convict(a paths.Answer) (o plan.Outcome) {
 			return e
 		}
 		e := Explain(p, res, -1)
-		e.Translate(func(x int32) int32 {
-			if x < 0 {
-				return x
-			}
-			return a.Core[x]
-		})
+		e.Translate(func(x int32) int32 { return a.Core[x] })
 		return e
 	}
 	return o

@@ -35,47 +35,24 @@ type Capabilities struct {
 
 // CapabilitiesOf returns the capabilities of m. A nil m has none.
 func CapabilitiesOf(m Machine) (can Capabilities) {
-	if c, ok := m.(Nondeterministic); ok {
-		can.Nondeterministic = c
-	}
-	if c, ok := m.(Watcher); ok {
-		can.Watcher = c
-	}
+	can.Nondeterministic, _ = m.(Nondeterministic)
+	can.Watcher, _ = m.(Watcher)
+	can.Recent, _ = m.(Recent)
+	can.Classer, _ = m.(Classer)
+	can.Explainer, _ = m.(Explainer)
+	can.Replayer, _ = m.(Replayer)
+	can.Tryer, _ = m.(Tryer)
+	can.Tokens, _ = m.(Tokens)
+	can.Avoider, _ = m.(Avoider)
+	can.Appends, _ = m.(Appends)
+	can.Containers, _ = m.(Containers)
+	can.Effects, _ = m.(Effects)
+
 	// Sets of states have a Watcher only if their members do, since one turns off hints and rules of the search.
 	if s, ok := m.(*sets); ok {
 		can.Watcher = s.watcher
 		can.Recent, _ = s.base.(Recent)
 		can.Replayer, _ = s.base.(Replayer) // the replay of such a machine keeps the possible states itself
-	}
-	if c, ok := m.(Recent); ok {
-		can.Recent = c
-	}
-	if c, ok := m.(Classer); ok {
-		can.Classer = c
-	}
-	if c, ok := m.(Explainer); ok {
-		can.Explainer = c
-	}
-	if c, ok := m.(Replayer); ok {
-		can.Replayer = c
-	}
-	if c, ok := m.(Tryer); ok {
-		can.Tryer = c
-	}
-	if c, ok := m.(Tokens); ok {
-		can.Tokens = c
-	}
-	if c, ok := m.(Avoider); ok {
-		can.Avoider = c
-	}
-	if c, ok := m.(Appends); ok {
-		can.Appends = c
-	}
-	if c, ok := m.(Containers); ok {
-		can.Containers = c
-	}
-	if c, ok := m.(Effects); ok {
-		can.Effects = c
 	}
 	return can
 }

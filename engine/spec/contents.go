@@ -61,7 +61,7 @@ func (t *machine) fresh() Machine {
 	other := *t
 	other.stateMeter.asked = transitions{} // its states get other numbers
 	other.cursor = t.model.newCursor()
-	other.memo = newTransitions()
+	other.memo = &transitions{}
 	other.results = nil
 	other.stepCount = 0
 	other.stateCount = 0

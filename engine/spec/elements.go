@@ -19,10 +19,7 @@ type Elements[In, Out any] struct {
 // ElementsOf returns what the operations of m do according to the model's Elements. The result has no Discipline. It is
 // nil if the model has no Elements, or if m is neither the model's own Machine nor Deterministic of that.
 func ElementsOf(m Machine) *Accesses {
-	if s, ok := m.(*sets); ok {
-		m = s.base
-	}
-	t := baseMachine(m)
+	t := baseMachine(WithoutSets(m))
 	if t == nil || t.model.elementAccess == nil || t.start != nil {
 		return nil
 	}

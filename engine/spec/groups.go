@@ -50,19 +50,12 @@ func (s *Subject) Transactions(ctx context.Context, v *history.View, serial []in
 	all := &CellUses{Steps: make([][]CellUse, v.N), Pending: v.Info}
 	notTransaction := make([]bool, v.N)
 	// The cells beyond origins are those of addSerialChain, to which no failed operation wrote.
-	all.Failures = func(cell int32, v history.Value) int {
-		if int(cell) >= len(origins) {
-			return 0
-		}
-		return origins[cell].uses.Failures(origins[cell].cell, v)
-	}
-	all.Failed = func(cell int32) []history.Value {
+	all.setFailures(func(cell int32) map[history.Value]int {
 		if int(cell) >= len(origins) {
 			return nil
 		}
-		return origins[cell].uses.Failed(origins[cell].cell)
-	}
-	all.Aborted = func(cell int32, v history.Value) bool { return all.Failures(cell, v) > 0 }
+		return origins[cell].uses.failuresOf(origins[cell].cell)
+	})
 	for _, g := range s.Groups(v) {
 		if !g.Transactional {
 			for _, x := range g.Ops {

@@ -271,10 +271,8 @@ func (k *keyedMachine) Bytes() int64 {
 func (k *keyedMachine) prefetcher() func([]Move) {
 	return provided(k.model.remote.Prefetch != nil, func(moves []Move) {
 		s := k.service()
-		requests := make([]ondemand.Request, len(moves))
-		for i, move := range moves {
-			requests[i] = ondemand.Request{Values: s.ValuesIn(move.State), Op: move.Op}
-		}
-		s.Prefetch(requests)
+		s.Prefetch(algo.Map(moves, func(move Move) ondemand.Request {
+			return ondemand.Request{Values: s.ValuesIn(move.State), Op: move.Op}
+		}))
 	})
 }

@@ -4,8 +4,9 @@ package spec
 // and too costly to write for each of many operations.
 
 import (
-	"slices"
 	"strings"
+
+	"pinyon/internal/algo"
 )
 
 // KeyDescriber is implemented by a Machine whose states consist of keys.
@@ -34,9 +35,7 @@ func (s *sets) describeKeys(base KeyDescriber, state, from, op int32) string {
 	const mostStates = 16
 	var texts []string
 	for _, member := range s.lists[state][:min(len(s.lists[state]), mostStates)] {
-		if text := base.DescribeKeys(member, s.lists[from][0], op); !slices.Contains(texts, text) {
-			texts = append(texts, text)
-		}
+		texts = algo.AppendNew(texts, base.DescribeKeys(member, s.lists[from][0], op))
 	}
 	return strings.Join(texts, " or ")
 }

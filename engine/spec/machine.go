@@ -23,7 +23,7 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 		index:  e.index(v),
 		cursor: e.model.newCursor(),
 		debug:  debug,
-		memo:   newTransitions(),
+		memo:   &transitions{},
 	}
 	// The decoded operations are stored in rows that are grouped by key, and e.row has the row of each.
 	if e.row != nil {

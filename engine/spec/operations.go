@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Operations gives the operations of a View, by position, in the types of a model.
@@ -51,17 +52,9 @@ func (c call) answered(known bool) call {
 // rowsByKey gives each operation a row, such that those of one key are adjacent.
 // Keys are checked one by one, and would otherwise miss the cache at every step.
 func rowsByKey(v *history.View) []int32 {
-	next := make([]int32, len(v.KeyName)+1)
-	for _, k := range v.Key {
-		next[k+1]++
-	}
-	for k := range v.KeyName {
-		next[k+1] += next[k]
-	}
 	row := make([]int32, v.N)
-	for i, k := range v.Key {
-		row[i] = next[k]
-		next[k]++
+	for at, op := range algo.GroupIndexes(len(v.KeyName), v.Key).All {
+		row[op] = int32(at)
 	}
 	return row
 }

@@ -6,6 +6,7 @@ package spec
 
 import (
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -19,11 +20,9 @@ func Product(v *history.View, model func(op int32) int, machine func(model int, 
 	factor := map[int]int32{}
 	var members [][]int32
 	for op := range int32(v.N) {
-		f, ok := factor[model(op)]
-		if !ok {
-			f = int32(len(members))
+		f, isNew := algo.Number(factor, model(op))
+		if isNew {
 			members = append(members, nil)
-			factor[model(op)] = f
 		}
 		p.factorOf[v.Key[op]] = f
 		p.positionIn[op] = int32(len(members[f]))

@@ -59,19 +59,11 @@ func (c *CellUses) WithRowClaims(rows []RowClaims) *CellUses {
 		}
 	}
 	// What failed transactions did to the new cells is left out, since it could only change the name of an anomaly.
-	isNew := func(cell int32) bool { return int(cell) >= len(c.Key) }
-	all.Aborted = func(cell int32, v history.Value) bool { return !isNew(cell) && c.Aborted(cell, v) }
-	all.Failures = func(cell int32, v history.Value) int {
-		if isNew(cell) {
-			return 0
-		}
-		return c.Failures(cell, v)
-	}
-	all.Failed = func(cell int32) []history.Value {
-		if isNew(cell) {
+	all.setFailures(func(cell int32) map[history.Value]int {
+		if int(cell) >= len(c.Key) {
 			return nil
 		}
-		return c.Failed(cell)
-	}
+		return c.failuresOf(cell)
+	})
 	return &all
 }

@@ -26,11 +26,7 @@ func Speculate(attempt func()) (finished bool) {
 		if cause == nil {
 			return
 		}
-		failure, fromModel := cause.(*StepError)
-		if !fromModel {
-			panic(cause)
-		}
-		if failure.IsMisuse() {
+		if failure, fromModel := cause.(*StepError); !fromModel || failure.IsMisuse() {
 			panic(cause)
 		}
 	}()

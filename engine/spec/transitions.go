@@ -2,7 +2,8 @@ package spec
 
 // transitions remembers steps: (state, class) to the next state, or -1. This
 // look-up is on the search's hottest path. It is a cache: beyond maxTransitions
-// it starts afresh, so its memory is bounded.
+// it starts afresh, so its memory is bounded. The zero value has no slots yet, since a key
+// that a fast path decides never needs any.
 type transitions struct {
 	keys []uint64 // plus one; 0: free
 	next []int32
@@ -14,9 +15,6 @@ const (
 	maxTransitions   = 1 << 20 // slots
 	transitionBytes  = 12      // memory of a slot
 )
-
-// newTransitions allocates no slots yet, since a key that a fast path decides never needs any.
-func newTransitions() *transitions { return &transitions{} }
 
 func newTransitionsOf(slots int) *transitions {
 	return &transitions{keys: make([]uint64, slots), next: make([]int32, slots)}

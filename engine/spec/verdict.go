@@ -161,36 +161,48 @@ type SawEdge struct{ Op, Write int32 }
 // Translate puts other positions in place of all operations of p, such as
 // those of the whole for those of a part; negative ones stay.
 func (p *Part) Translate(to func(x int32) int32) {
-	up := func(x int32) int32 {
-		if x < 0 {
-			return x
-		}
-		return to(x)
-	}
-	list := func(xs []int32) {
-		for i := range xs {
-			xs[i] = up(xs[i])
-		}
-	}
-	list(p.Witness)
+	t := translation(to)
+	t.list(p.Witness)
 	for _, v := range p.Views {
-		list(v.Order)
+		t.list(v.Order)
 	}
 	for _, o := range p.Orders {
-		list(o.Order)
+		t.list(o.Order)
 	}
 	for i, e := range p.Saw {
-		p.Saw[i] = SawEdge{up(e.Op), up(e.Write)}
+		p.Saw[i] = SawEdge{t.of(e.Op), t.of(e.Write)}
 	}
-	list(p.Arbitration)
+	t.list(p.Arbitration)
 	for i := range p.Suspects {
-		p.Suspects[i].Op = up(p.Suspects[i].Op)
+		p.Suspects[i].Op = t.of(p.Suspects[i].Op)
 	}
 	if p.Proof != nil {
-		p.Proof.Translate(up)
+		p.Proof.Translate(to)
 	}
 	if p.Explain != nil {
-		p.Explain.Translate(up)
+		p.Explain.Translate(to)
+	}
+}
+
+// translation gives operations other positions. Its methods leave the negative ones as they are.
+type translation func(x int32) int32
+
+func (t translation) of(x int32) int32 {
+	if x < 0 {
+		return x
+	}
+	return t(x)
+}
+
+func (t translation) list(ops []int32) {
+	for i, x := range ops {
+		ops[i] = t.of(x)
+	}
+}
+
+func (t translation) edges(edges []Edge) {
+	for i, e := range edges {
+		edges[i].From, edges[i].To = t.of(e.From), t.of(e.To)
 	}
 }
 
@@ -245,18 +257,13 @@ type Finding struct {
 
 // Translate puts other positions in place of all operations of p, as that of a
 // Part does.
-func (p *Proof) Translate(up func(x int32) int32) {
-	for i, e := range p.Cycle {
-		p.Cycle[i].From, p.Cycle[i].To = up(e.From), up(e.To)
-	}
-	for i, e := range p.Hinted {
-		p.Hinted[i].From, p.Hinted[i].To = up(e.From), up(e.To)
-	}
-	for i := range p.Ops {
-		p.Ops[i] = up(p.Ops[i])
-	}
+func (p *Proof) Translate(to func(x int32) int32) {
+	t := translation(to)
+	t.edges(p.Cycle)
+	t.edges(p.Hinted)
+	t.list(p.Ops)
 	for i, s := range p.Steps {
-		p.Steps[i] = Step{From: up(s.From), To: up(s.To), Why: s.Why, Read: up(s.Read), After: up(s.After)}
+		p.Steps[i] = Step{From: t.of(s.From), To: t.of(s.To), Why: s.Why, Read: t.of(s.Read), After: t.of(s.After)}
 	}
 }
 
@@ -288,23 +295,17 @@ type Explanation struct {
 
 // Translate is Part.Translate for an explanation.
 func (e *Explanation) Translate(to func(x int32) int32) {
-	for i, x := range e.Prefix {
-		e.Prefix[i] = to(x)
-	}
-	for i, f := range e.Forced {
-		e.Forced[i].From, e.Forced[i].To = to(f.From), to(f.To)
-	}
-	e.Op, e.Before = to(e.Op), to(e.Before)
+	t := translation(to)
+	t.list(e.Prefix)
+	t.edges(e.Forced)
+	e.Op, e.Before = t.of(e.Op), t.of(e.Before)
 	for _, c := range e.Configurations {
-		for i, x := range c.Placed {
-			c.Placed[i] = to(x)
-		}
+		t.list(c.Placed)
 	}
 	for i, r := range e.Refused {
-		e.Refused[i].Op, e.Refused[i].After = to(r.Op), to(r.After)
+		e.Refused[i].Op, e.Refused[i].After = t.of(r.Op), t.of(r.After)
 		if r.Demander != nil {
-			d := to(*r.Demander)
-			e.Refused[i].Demander = &d
+			e.Refused[i].Demander = new(t.of(*r.Demander))
 		}
 	}
 }

@@ -64,10 +64,8 @@ const (
 
 // child returns the node for one more value.
 func (p *Program) child(parent, value int32) int32 {
-	n, isKnown := p.children[[2]int32{parent, value}]
-	if !isKnown {
-		n = int32(len(p.replies))
-		p.children[[2]int32{parent, value}] = n
+	n, isNew := algo.Number(p.children, [2]int32{parent, value})
+	if isNew {
 		p.replies = append(p.replies, nil)
 	}
 	return n

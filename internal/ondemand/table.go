@@ -44,10 +44,8 @@ func NewTable(initial iter.Seq2[string, any], identity func(value any) any) *Tab
 
 // Key returns the number of the key with this name.
 func (t *Table) Key(name string) int32 {
-	key, isKnown := t.keyOf[name]
-	if !isKnown {
-		key = int32(len(t.names))
-		t.keyOf[name] = key
+	key, isNew := algo.Number(t.keyOf, name)
+	if isNew {
 		t.names = append(t.names, name)
 		t.bytes += bytesPerKey + int64(len(name))
 	}
@@ -93,22 +91,17 @@ func (t *Table) Value(number int32) any { return t.values[number] }
 
 // Existing yields the name and the value of each key that exists, sorted by name.
 func (t *Table) Existing(values Values) iter.Seq2[string, any] {
-	return func(yield func(string, any) bool) {
-		for _, key := range t.sortedKeys() {
-			if number := values(key); number != Absent && !yield(t.names[key], t.values[number]) {
-				return
-			}
-		}
-	}
+	return t.ExistingOf(&Step{ReadsAll: true}, values)
 }
 
 // ExistingOf is like Existing, but yields only the keys that a step has read, in any order.
 func (t *Table) ExistingOf(step *Step, values Values) iter.Seq2[string, any] {
-	if step.ReadsAll {
-		return t.Existing(values)
-	}
 	return func(yield func(string, any) bool) {
-		for _, key := range step.Read {
+		keys := step.Read
+		if step.ReadsAll {
+			keys = t.sortedKeys()
+		}
+		for _, key := range keys {
 			if number := values(key); number != Absent && !yield(t.names[key], t.values[number]) {
 				return
 			}

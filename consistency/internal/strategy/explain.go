@@ -183,12 +183,7 @@ func (k *cutter) decide(returned int, states int64, search bool) *cut {
 // return is impossible, and the last one that returned before it.
 func (k *cutter) adopt(part *spec.Part, d *cut) {
 	e := d.Explain
-	e.Translate(func(x int32) int32 {
-		if x < 0 {
-			return x
-		}
-		return d.keep[x]
-	})
+	e.Translate(func(x int32) int32 { return d.keep[x] })
 	e.AtReturn, e.Op, e.Before = true, k.returns[d.returned-1], -1
 	if d.returned > 1 {
 		e.Before = k.returns[d.returned-2]

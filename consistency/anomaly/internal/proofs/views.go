@@ -78,12 +78,7 @@ func proofOfCore(e *cores.Explorer) *spec.Proof {
 	for _, part := range e.Check(e.Core).Parts {
 		if p := part.Proof; p != nil && p.Kind == spec.ProofPattern && len(p.Steps) > 0 {
 			// The proof numbers the operations by their index in the core.
-			p.Translate(func(x int32) int32 {
-				if x < 0 {
-					return x
-				}
-				return e.Core.Ops[x]
-			})
+			p.Translate(func(x int32) int32 { return e.Core.Ops[x] })
 			return p
 		}
 	}

@@ -101,8 +101,8 @@
 
 - rule: A panic in a speculative step only ends that attempt.
   file: speculate.go
-  old: 'if !fromModel {'
-  new: 'if fromModel {'
+  old: '!fromModel || failure.IsMisuse()'
+  new: 'fromModel || failure.IsMisuse()'
   test: TestSpeculativePanicEndsOnlyItsAttempt
   package: consistency/porcupine
 
