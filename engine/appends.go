@@ -116,12 +116,11 @@ func (g *appendRule) updateDependent(i int) {
 	dependent := g.needs[a.cell] > 0 && a.prefixWrites == 0
 	switch {
 	case dependent && !a.dependent:
-		a.dependent = true
 		g.dependent.Add(i, 1)
 	case !dependent && a.dependent:
-		a.dependent = false
 		g.dependent.Add(i, -1)
 	}
+	a.dependent = dependent
 }
 
 // makesUnreachable reports whether placing x, which leads to the given state, leaves a dependent value that the new

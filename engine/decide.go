@@ -192,6 +192,11 @@ func (j *job) byLags() (plan.Outcome, error) {
 	return j.Lags(j.Budget, j.Rules), nil
 }
 
+// isPendingWrite reports whether x is pending, and may have changed its object.
+func (j *job) isPendingWrite(x int32) bool {
+	return j.Rules.View.Info[x] && !isSet(j.Rules.View.Idle, x)
+}
+
 // oneKey reports whether all operations are on one object.
 func (j *job) oneKey() bool {
 	keys := j.Rules.View.Key

@@ -40,9 +40,7 @@ const maxFixingRuns = 12
 
 func (j *job) hasExpiry() bool { return slices.ContainsFunc(j.Rules.Hard, order.IsExpiry) }
 
-func (j *job) expiry() []order.Source {
-	return slices.DeleteFunc(slices.Clone(j.Rules.Hard), func(s order.Source) bool { return !order.IsExpiry(s) })
-}
+func (j *job) expiry() []order.Source { return algo.Filter(j.Rules.Hard, order.IsExpiry) }
 
 func (j *job) rulesWithoutExpiry() *order.Rules {
 	plain := *j.Rules

@@ -18,10 +18,7 @@ func Explain(p Problem, res Result, focus int32) *spec.Explanation {
 	v := p.View
 	for j := range p.Graph.Chains {
 		head := x.f.Head(j)
-		if head < 0 {
-			continue
-		}
-		if focus < 0 && (e.Op < 0 || v.Ret[head] < v.Ret[e.Op]) {
+		if head >= 0 && focus < 0 && (e.Op < 0 || v.Ret[head] < v.Ret[e.Op]) {
 			e.Op = head
 		}
 	}

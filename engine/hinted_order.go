@@ -122,12 +122,9 @@ const (
 
 func newHintSorter(r *order.Rules, b budget.Budget) *hintSorter {
 	p := &hintSorter{v: r.View, budget: b, state: make([]visitState, r.View.N), sorted: make([]int32, 0, r.View.N)}
-	for _, s := range r.Hard {
-		if s.Hint {
-			p.hard = append(p.hard, s.Relation)
-		}
-	}
-	p.soft = algo.Map(r.Soft, func(s order.Source) order.Relation { return s.Relation })
+	relationOf := func(s order.Source) order.Relation { return s.Relation }
+	p.hard = algo.Map(algo.Filter(r.Hard, isHint), relationOf)
+	p.soft = algo.Map(r.Soft, relationOf)
 	return p
 }
 

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // orderRepair is the state of one repair.
@@ -72,11 +73,7 @@ func newOrderRepair(j *job) *orderRepair {
 		m.start = j.Machine.Init
 		m.step = spec.Trying(j.Machine).Try // a step that the machine does not cache
 	}
-	for x := range int32(v.N) {
-		if v.Info[x] && (v.Idle == nil || !v.Idle[x]) {
-			m.pending = append(m.pending, x)
-		}
-	}
+	m.pending = algo.Filter(v.Positions(), j.isPendingWrite)
 	order.SortBy(m.pending, v.Call)
 	return m
 }

@@ -308,14 +308,3 @@ func (k *instances) dead(x int32) bool {
 	}
 	return k.left[x] == 0 && k.may[k.write[x]] == 0 && k.shy.before(k.out[x]) == 0
 }
-
-// unneeded reports whether nothing that is not placed wants what the update y,
-// without an answer, would leave. It may still be needed to take away the value
-// that a read did not find; then it can wait until that read is next.
-func (k *instances) unneeded(y int32) bool {
-	wants := k.wants[k.write[y]]
-	if k.want[y] == k.write[y] {
-		wants--
-	}
-	return wants == 0
-}

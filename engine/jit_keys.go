@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/ondemand"
 	"pinyon/internal/witness"
 )
@@ -56,9 +57,7 @@ func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
 		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
 	}
-	for _, c := range jitClocks(overdue, 0) {
-		p.Keys.Overdue = append(p.Keys.Overdue, c.Clock)
-	}
+	p.Keys.Overdue = algo.Map(jitClocks(overdue, 0), func(c jit.Clock) *order.Clock { return c.Clock })
 	if isAssumed && p.Keys.Deadlines != nil && len(overdue) > 0 {
 		// Otherwise each later read might have to stand before a pending write, and so would begin with it.
 		p.Keys.Overdue = append(p.Keys.Overdue, &order.Clock{In: p.Keys.Overdue[0].In, Out: p.Keys.Deadlines.Out})

@@ -77,18 +77,25 @@ func (m *memo) insert(key []byte) bool {
 	if 4*(s.used+1) > 3*len(s.slots) {
 		m.grow(s)
 	}
-	mask := uint64(len(s.slots) - 1)
-	tag := h << 8 >> 32 << 32
-	for i := h & mask; ; i = (i + 1) & mask {
-		slot := s.slots[i]
-		if slot == 0 {
-			s.slots[i] = tag | uint64(m.store(key))
-			s.used++
-			m.seen++
-			return true
-		}
-		if slot>>32<<32 == tag && bytes.Equal(m.base(m.key(uint32(slot)-1)), m.base(key)) {
-			return m.bits > 0 && m.hang(uint32(slot), key)
+	slot, tag := m.find(h, key)
+	if *slot != 0 {
+		return m.bits > 0 && m.hang(uint32(*slot), key)
+	}
+	*slot = tag | uint64(m.store(key))
+	s.used++
+	m.seen++
+	return true
+}
+
+// find returns the slot of the keys that differ from key in their bits alone, or else the free slot that key would take.
+// h is the hash of key, whose shard must have slots. tag is the upper half of such a slot.
+func (m *memo) find(h uint64, key []byte) (slot *uint64, tag uint64) {
+	slots := m.shards[h>>56].slots
+	tag = h << 8 >> 32 << 32
+	for i := h; ; i++ {
+		slot = &slots[i&uint64(len(slots)-1)]
+		if *slot == 0 || *slot>>32<<32 == tag && bytes.Equal(m.base(m.key(uint32(*slot)-1)), m.base(key)) {
+			return slot, tag
 		}
 	}
 }
@@ -96,26 +103,14 @@ func (m *memo) insert(key []byte) bool {
 // knows reports whether key is known, and leaves it at that.
 func (m *memo) knows(key []byte) bool {
 	h := m.hashed(key)
-	s := &m.shards[h>>56]
-	if len(s.slots) == 0 {
+	if len(m.shards[h>>56].slots) == 0 {
 		return false
 	}
-	mask := uint64(len(s.slots) - 1)
-	tag := h << 8 >> 32 << 32
-	for i := h & mask; s.slots[i] != 0; i = (i + 1) & mask {
-		slot := s.slots[i]
-		if slot>>32<<32 != tag || !bytes.Equal(m.base(m.key(uint32(slot)-1)), m.base(key)) {
-			continue
-		}
-		if m.bits == 0 {
+	slot, _ := m.find(h, key)
+	for n := uint32(*slot); n != 0; n = m.links[n-1] {
+		if m.bits == 0 || m.within(m.set(m.key(n-1)), m.set(key)) {
 			return true
 		}
-		for n := uint32(slot); n != 0; n = m.links[n-1] {
-			if m.within(m.set(m.key(n-1)), m.set(key)) {
-				return true
-			}
-		}
-		return false
 	}
 	return false
 }
@@ -129,8 +124,8 @@ const generations = 4
 func (m *memo) fit(room int64) {
 	if m.full() || m.bytes > room/generations {
 		was := *m
-		*m = *newMemo(was.size, was.bits)
-		m.hash, m.seen, m.old = was.hash, was.seen, &was
+		m.forget()
+		m.old = &was
 	}
 	for m.old != nil && m.held() > room {
 		before := m

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
 // optionals are the operations of a search that may never happen: which of them
@@ -137,16 +136,4 @@ func (s *search) stoodFor(y int32, cs []child) bool {
 		}
 	}
 	return false
-}
-
-// classes are those of the operations; nil where the machine does not tell.
-func classes(c spec.Classer, n int) []int32 {
-	if c == nil {
-		return nil
-	}
-	class := make([]int32, n)
-	for i := range class {
-		class[i] = c.Class(int32(i))
-	}
-	return class
 }

@@ -145,15 +145,16 @@ func (p *pins) strands(x, object, now, next int32) bool {
 	return needs > 0
 }
 
-// unwanted reports whether nothing that is left wants what the optional
-// operation y, on this object, would write.
+// unwanted reports whether the optional operation y, on this object, is unneeded, and no read observes that a value is
+// not there.
 func (p *pins) unwanted(y, object int32) bool {
-	c := p.write[y]
-	if c < 0 || !p.exact[object] || !p.silent[object] {
-		return false
-	}
-	wants := p.wants[c]
-	if p.want[y] == c {
+	return p.write[y] >= 0 && p.exact[object] && p.silent[object] && p.unneeded(y)
+}
+
+// unneeded reports whether nothing that is left wants what the optional update y would write.
+func (p *pins) unneeded(y int32) bool {
+	wants := p.wants[p.write[y]]
+	if p.want[y] == p.write[y] {
 		wants--
 	}
 	return wants == 0

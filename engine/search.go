@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Problem is what Search decides.
@@ -109,11 +110,11 @@ func newSearch(p Problem, b budget.Budget) *search {
 			s.inst = newInstances(s.pins, p.View, p.Graph, s.state)
 		}
 	}
-	s.class = classes(can.Classer, p.View.N)
-	s.optional = newOptionals(p, s.class, s.object)
-	for _, ch := range p.Graph.Chains {
-		s.wide = s.wide || len(ch) > 0xffff
+	if can.Classer != nil {
+		s.class = algo.Map(p.View.Positions(), can.Classer.Class)
 	}
+	s.optional = newOptionals(p, s.class, s.object)
+	s.wide = slices.ContainsFunc(p.Graph.Chains, func(chain []int32) bool { return len(chain) > 0xffff })
 	width := 2
 	if s.wide {
 		width = 4
@@ -388,7 +389,8 @@ func (s *search) unwanted(y int32, blocked bool) bool {
 	case s.pins == nil:
 		return false
 	case s.inst != nil && s.inst.write[y] >= 0:
-		return !blocked && s.inst.unneeded(y)
+		// It may still be needed to take away the value that a read did not find; then it can wait until that read is next.
+		return !blocked && s.pins.unneeded(y)
 	}
 	return s.pins.unwanted(y, s.object[y])
 }

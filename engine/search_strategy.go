@@ -5,6 +5,7 @@ package engine
 
 import (
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
@@ -91,13 +92,10 @@ func (r *Result) stuckOperation(v *history.View) int32 {
 	if r.Hopeless >= 0 {
 		return r.Hopeless
 	}
-	placed := make([]bool, v.N)
-	for _, x := range r.Deepest {
-		placed[x] = true
-	}
+	place := order.Places(r.Deepest, v.N)
 	stuck := int32(-1)
 	for x := range int32(v.N) {
-		if !placed[x] && !v.Info[x] && (stuck < 0 || v.Ret[x] < v.Ret[stuck]) {
+		if place[x] < 0 && !v.Info[x] && (stuck < 0 || v.Ret[x] < v.Ret[stuck]) {
 			stuck = x
 		}
 	}

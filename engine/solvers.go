@@ -25,8 +25,7 @@ func (j *job) hasRevisions() bool {
 	if spec.RevisionsOf(j.Machine, v.Key[0]) == nil || !j.oneKey() {
 		return false
 	}
-	mayUpdate := func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }
-	return v.N > retold || slices.ContainsFunc(v.Positions(), mayUpdate) || !narrow(j.graph())
+	return v.N > retold || slices.ContainsFunc(v.Positions(), j.isPendingWrite) || !narrow(j.graph())
 }
 
 func (j *job) byRevisions() (plan.Outcome, error) {
@@ -113,11 +112,5 @@ func (j *job) solved(part spec.Part, retell bool) plan.Outcome {
 // has a chance to retell a violation.
 func narrow(g *order.Graph) bool {
 	const most = 12
-	open := len(g.Chains)
-	for _, pending := range g.Optional {
-		if pending {
-			open++
-		}
-	}
-	return open <= most
+	return len(g.Chains)+countTrue(g.Optional) <= most
 }

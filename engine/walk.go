@@ -19,8 +19,7 @@ const WalkEngine = "walk"
 // mayWalk reports whether the walk applies. Without pending writes, it is no better than the general search.
 func (j *job) mayWalk() bool {
 	v := j.Rules.View
-	isPendingWrite := func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }
-	return v.N > threshold.FollowHints && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) &&
+	return v.N > threshold.FollowHints && j.hasHints() && slices.ContainsFunc(v.Positions(), j.isPendingWrite) &&
 		walk.SortingClock(j.Rules) != nil
 }
 

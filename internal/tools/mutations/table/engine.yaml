@@ -235,7 +235,7 @@
 
 - rule: A hit of the memory compares whole keys.
   file: memo.go
-  old: 'slot>>32<<32 == tag && bytes.Equal(m.base(m.key(uint32(slot)-1)), m.base(key))'
+  old: 'slot>>32<<32 == tag && bytes.Equal(m.base(m.key(uint32(*slot)-1)), m.base(key))'
   new: 'slot>>32<<32 == tag && bytes.Equal(nil, nil)'
   test: TestConstantHashSameVerdicts
 
@@ -328,8 +328,8 @@
 
 - rule: No write is unwanted where somebody observes that a value is not there.
   file: pins.go
-  old: '!p.exact[object] || !p.silent[object] {'
-  new: '!p.exact[object] {'
+  old: 'p.exact[object] && p.silent[object]'
+  new: 'p.exact[object]'
   test: TestPinsEqualTwin
 
 - rule: An operation that overwrites a value has seen it itself.
@@ -398,8 +398,8 @@
 
 - rule: Chains of more than 65,535 operations have wider positions.
   file: search.go
-  old: 's.wide || len(ch) > 0xffff'
-  new: 's.wide || len(ch) > 0x7fffffff'
+  old: 'len(chain) > 0xffff'
+  new: 'len(chain) > 0x7fffffff'
   test: TestChainsBeyond16Bits
 
 - rule: Where steps depend on what was placed, so does the memory of configurations.
@@ -424,8 +424,8 @@
 
 - rule: An unanswered write may unblock a failed cas.
   file: search.go
-  old: 'return !blocked && s.inst.unneeded(y)'
-  new: 'return s.inst.unneeded(y)'
+  old: 'return !blocked && s.pins.unneeded(y)'
+  new: 'return s.pins.unneeded(y)'
   test: TestPruningKeepsVerdicts
   package: engine/solver/paths
   args: [-fuzz.n=20000]
@@ -448,8 +448,8 @@
 
 - rule: Of what is old, what fewer unanswered operations could not do stays known, not what more could not.
   file: memo.go
-  old: 'if m.within(m.set(m.key(n-1)), m.set(key)) {'
-  new: 'if m.within(m.set(key), m.set(m.key(n-1))) {'
+  old: 'm.within(m.set(m.key(n-1)), m.set(key)) {'
+  new: 'm.within(m.set(key), m.set(m.key(n-1))) {'
   test: TestForgettingChangesNoVerdict
 
 - rule: "A read of one of the last k versions may miss k-1 writes."
