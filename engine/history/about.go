@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 )
 
 // About is what a history says beside its operations. The slices are nil or
@@ -54,14 +53,6 @@ func (a *About) Index(i int) (int64, bool) {
 	return int64(a.Origins[i].Seq), true
 }
 
-// nameOf returns the name of a process by its number, Op.Process.
-func (a *About) nameOf(process int) string {
-	if a.Processes != nil {
-		return a.Processes[process].Label()
-	}
-	return strconv.Itoa(process)
-}
-
 // ClientOf returns the client that a process is, by its number, Op.Process. One
 // that went on after an operation without an answer is another process from then
 // on, since nothing orders it after that operation; it is still the same client,
@@ -71,11 +62,11 @@ func (a *About) ClientOf(process int) Value {
 	if process >= 0 && process < len(a.Clients) && a.Clients[process] != Absent {
 		return a.Clients[process]
 	}
-	return a.processValue(process)
+	return a.ProcessValue(process)
 }
 
-// processValue returns the name of a process as a value.
-func (a *About) processValue(process int) Value {
+// ProcessValue returns the name of a process by its number, Op.Process.
+func (a *About) ProcessValue(process int) Value {
 	if a.Processes != nil {
 		return a.Processes[process]
 	}
@@ -87,7 +78,7 @@ func (a *About) processValue(process int) Value {
 func (a *About) SetClient(process int, client Value) error {
 	if process < len(a.Clients) && a.Clients[process] != Absent && a.Clients[process] != client {
 		return fmt.Errorf("process %s has two clients, %s here and %s elsewhere",
-			a.nameOf(process), client.Label(), a.Clients[process].Label())
+			a.ProcessValue(process).Label(), client.Label(), a.Clients[process].Label())
 	}
 	a.Clients = grown(a.Clients, max(process+1, len(a.Clients)), 0)
 	a.Clients[process] = client

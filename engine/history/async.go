@@ -4,9 +4,9 @@ package history
 // process whose calls overlap is divided into several. For example, if process 7 makes the calls [0, 10], [5, 8]
 // and [12, 14], the second becomes process 7/2.
 //
-// The work is done by siblings (clockstep.go), a helper that adds processes to a history. It embeds the validator
-// behind Validate, which reaches the history's columns (calls). Its method interval returns the call and return
-// time of an operation, sibling makes a new process of the same client, and processOf names an operation's process.
+// The work is done by siblings (clockstep.go), a helper that adds processes to a history. It embeds a recording
+// (sessions.go), which reaches the history's columns (calls). Its method interval returns the call and return
+// time of an operation, sibling makes a new process of the same client, and processName names a process by its code.
 // process.code is the column with the process of each operation, and process.count is the number of codes.
 
 import (
@@ -26,7 +26,7 @@ import (
 // returned most recently. So session order holds only between operations that did follow each other, and is kept
 // where calls do not overlap.
 func SplitAsync(h *Raw) (notices []string) {
-	s := &siblings{validator: validator{About: &h.About, calls: &h.calls}}
+	s := &siblings{recording: recording{About: &h.About, calls: &h.calls}}
 	// lengths returns an error if the columns differ in length, which is left for Validate to report. inTurn is a
 	// quick test that no process has overlapping calls.
 	if s.lengths() != nil || s.inTurn() {
@@ -47,7 +47,7 @@ func SplitAsync(h *Raw) (notices []string) {
 		}
 		if notices == nil {
 			notices = []string{fmt.Sprintf("process %s has several calls in flight; such calls count as separate "+
-				"processes of one client, without session order between them", s.processOf(ops[0]))}
+				"processes of one client, without session order between them", s.processName(s.process.code[ops[0]]))}
 		}
 		s.assignProcesses(ops)
 	}

@@ -6,31 +6,6 @@ import "strings"
 // by its brackets and made a Value by its text alone, without looking inside:
 // reading all of a nested value stays linear in its length times its depth.
 
-// canonicalElems returns the elements of the array at s[at].
-func canonicalElems(s string, at int) []Value {
-	elems := []Value{}
-	for c := (Cursor{s, at + 1}); c.peek() != ']'; {
-		end := canonicalEnd(s, c.at)
-		elems = append(elems, fromCanonical(s[c.at:end]))
-		c.advance(end)
-	}
-	return elems
-}
-
-// canonicalMembers returns the members of the object s.
-func canonicalMembers(s string) []Member {
-	var ms []Member
-	for at := 1; s[at] != '}'; {
-		nameEnd := canonicalEnd(s, at)
-		end := canonicalEnd(s, nameEnd+1)
-		ms = append(ms, Member{fromCanonical(s[at:nameEnd]), fromCanonical(s[nameEnd+1 : end])})
-		if at = end; s[at] == ',' {
-			at++
-		}
-	}
-	return ms
-}
-
 // canonicalEnd returns where the value that starts at s[at] ends.
 func canonicalEnd(s string, at int) int {
 	depth := 0

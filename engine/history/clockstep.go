@@ -38,16 +38,13 @@ type stepper struct {
 }
 
 func absorbClockSteps(about *About, c *calls) *stepper {
-	s := &stepper{siblings: siblings{validator: validator{about, c}}, slack: about.Header.ClockError.All}
+	s := &stepper{siblings: siblings{recording: recording{about, c}}, slack: about.Header.ClockError.All}
 	if s.slack <= 0 || s.slack > MaxTime || about.Header.ClockError.ByNode != nil || about.Order != ByTime ||
 		s.inTurn() && s.intervals() == nil || s.lengths() != nil || s.ranges() != nil {
 		return s
 	}
-	byProcess := make([][]int32, c.process.count)
-	for i, p := range c.process.code {
-		byProcess[p] = append(byProcess[p], int32(i))
-	}
-	for _, listed := range byProcess {
+	byProcess := algo.GroupIndexes(c.process.count, c.process.code)
+	for _, listed := range byProcess.NonEmpty() {
 		if s.fits(listed, 0) {
 			continue
 		}
@@ -124,7 +121,7 @@ func (s *stepper) detach(i int32) {
 
 // siblings adds processes to a history.
 type siblings struct {
-	validator
+	recording
 	taken map[Value]bool // process names; nil until a new one is needed
 }
 
@@ -148,7 +145,7 @@ func (s *siblings) ownNames() {
 	names, clients := make([]Value, s.process.count), make([]Value, s.process.count)
 	for _, code := range s.process.code {
 		if p := s.process.numberOf(code); names[code] == Absent {
-			names[code], clients[code] = s.processValue(p), s.ClientOf(p)
+			names[code], clients[code] = s.ProcessValue(p), s.ClientOf(p)
 			s.taken[names[code]] = true
 		}
 	}

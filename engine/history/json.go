@@ -209,6 +209,12 @@ func unescape(s string, i int) (string, int, error) {
 	if s[i+1] != 'u' {
 		return "", 0, syntax(i, "unknown escape \\%c", s[i+1])
 	}
+	return UnescapeUnicode(s, i)
+}
+
+// UnescapeUnicode reads the escape \uXXXX at s[i], which is the same in JSON and EDN, or a surrogate pair of two. It
+// returns the character and the length of the escape. Errors are *SyntaxError.
+func UnescapeUnicode(s string, i int) (string, int, error) {
 	r, ok := hex4(s, i+2)
 	if !ok {
 		return "", 0, syntax(i, "\\u must be followed by four hexadecimal digits")

@@ -417,5 +417,5 @@ func (n *nativeReader) settleTimes() error {
 			return &Error{Path: n.h.Path, Line: note.Line, Msg: "the note's time is " + outOfRange}
 		}
 	}
-	return (&validator{&n.h.About, &n.h.calls}).ranges()
+	return (&recording{&n.h.About, &n.h.calls}).ranges()
 }

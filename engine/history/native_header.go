@@ -47,12 +47,7 @@ var headerFields = []headerField{
 		return String(h.Ties.String()).Text()
 	}},
 	{"clock_error", readClockError, clockErrorText},
-	{"pending_expires", readPendingExpires, func(h *Header) string {
-		if h.PendingExpires <= 0 {
-			return ""
-		}
-		return Int(h.PendingExpires).Text()
-	}},
+	{"pending_expires", readPendingExpires, func(h *Header) string { return nonZeroText(max(h.PendingExpires, 0)) }},
 	textField("sessions", func(h *Header) *string { return &h.Sessions }, SessionsByClient, SessionsByProcess),
 	{"nodes", func(h *Header, v Value) (err error) {
 		h.Nodes, err = stringList(v, "a list of strings")
@@ -73,12 +68,15 @@ var headerFields = []headerField{
 			return fmt.Errorf("must be an int64, got %s", v.Kind())
 		}
 		return nil
-	}, func(h *Header) string {
-		if h.TimeOrigin == 0 {
-			return ""
-		}
-		return Int(h.TimeOrigin).Text()
-	}},
+	}, func(h *Header) string { return nonZeroText(h.TimeOrigin) }},
+}
+
+// nonZeroText writes a number, or leaves its field out if it is 0.
+func nonZeroText(n int64) string {
+	if n == 0 {
+		return ""
+	}
+	return Int(n).Text()
 }
 
 // flagField is a field that is written only if it is true.
@@ -219,10 +217,7 @@ func readPendingExpires(h *Header, v Value) error {
 func clockErrorText(h *Header) string {
 	c := h.ClockError
 	if c.ByNode == nil {
-		if c.All == 0 {
-			return ""
-		}
-		return Int(c.All).Text()
+		return nonZeroText(c.All)
 	}
 	b := []byte{'{'}
 	for i, node := range algo.SortedKeys(c.ByNode) {

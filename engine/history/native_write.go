@@ -128,7 +128,7 @@ func (nw *nativeWriter) unrecorded() error {
 
 func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	op := nw.h.Op(int(i))
-	process, client := nw.h.processValue(op.Process), nw.h.ClientOf(op.Process)
+	process, client := nw.h.ProcessValue(op.Process), nw.h.ClientOf(op.Process)
 	b = append(append(b, `{"process":`...), nameText(process)...)
 	if client != process {
 		b = appendField(b, "client", nameText(client))

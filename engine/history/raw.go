@@ -146,7 +146,7 @@ func (h *Raw) Outcome(i int) Outcome { return h.outcome[i] }
 func (h *Raw) NoOut(i int) bool { return i < len(h.noOut) && h.noOut[i] }
 
 // ProcessName returns the name of operation i's process.
-func (h *Raw) ProcessName(i int) string { return h.nameOf(h.Process(i)) }
+func (h *Raw) ProcessName(i int) string { return h.ProcessValue(h.Process(i)).Label() }
 
 // SetProcess gives operation i another process.
 func (h *Raw) SetProcess(i, process int) { h.process.code[i] = h.process.codeOf(process) }

@@ -96,7 +96,9 @@ type recording struct {
 	*calls
 }
 
-func (h *recording) processName(process int32) string { return h.nameOf(h.process.numberOf(process)) }
+func (h *recording) processName(process int32) string {
+	return h.ProcessValue(h.process.numberOf(process)).Label()
+}
 
 func (h *recording) client(process int32) Value { return h.ClientOf(h.process.numberOf(process)) }
 

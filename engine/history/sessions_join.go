@@ -71,13 +71,12 @@ func (h *recording) turnsOfClients() (byClient [][]turn) {
 		}
 		clientOf[process] = indexes[client]
 	}
-	intervals := validator{About: h.About, calls: h.calls}
 	for i, process := range h.process.code {
 		isLaterPart := h.Parts != nil && i > 0 && h.Parts.Of[i] == h.Parts.Of[i-1]
 		if isLaterPart || clientOf[process] == none {
 			continue
 		}
-		call, end := intervals.interval(i)
+		call, end := h.interval(i)
 		if h.outcome[i] == Info {
 			end = call
 		}

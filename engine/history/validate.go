@@ -33,8 +33,8 @@ import (
 func Validate(h History) error { return validate(h.parts()) }
 
 func validate(about *About, calls *calls) error {
-	c := &validator{about, calls}
-	for _, check := range []func() error{c.lengths, c.ranges, c.clockErrors, c.uniqueIDs, c.intervals, c.sessions, c.instants} {
+	h := &recording{about, calls}
+	for _, check := range []func() error{h.lengths, h.ranges, h.clockErrors, h.uniqueIDs, h.intervals, h.sessions, h.instants} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -42,27 +42,22 @@ func validate(about *About, calls *calls) error {
 	return nil
 }
 
-type validator struct {
-	*About
-	*calls
-}
-
-func (c *validator) lengths() error {
-	n := c.n
+func (h *recording) lengths() error {
+	n := h.n
 	fail := func(format string, args ...any) error {
-		return &Error{Path: c.Path, Msg: fmt.Sprintf(format, args...)}
+		return &Error{Path: h.Path, Msg: fmt.Sprintf(format, args...)}
 	}
 	switch {
-	case c.IDs != nil && len(c.IDs) != n:
-		return fail("there are %d operations but %d ids; give each operation one, or set IDs to nil", n, len(c.IDs))
-	case c.Origins != nil && len(c.Origins) != n:
-		return fail("there are %d operations but %d origins; give each operation one, or set Origins to nil", n, len(c.Origins))
-	case c.Order == ByLine && c.Origins == nil && n > 0:
+	case h.IDs != nil && len(h.IDs) != n:
+		return fail("there are %d operations but %d ids; give each operation one, or set IDs to nil", n, len(h.IDs))
+	case h.Origins != nil && len(h.Origins) != n:
+		return fail("there are %d operations but %d origins; give each operation one, or set Origins to nil", n, len(h.Origins))
+	case h.Order == ByLine && h.Origins == nil && n > 0:
 		return fail("cannot order by file: the operations have no line numbers; set Origins, or order by time")
 	}
-	for i, code := range c.process.code {
-		if p := c.process.numberOf(code); c.Processes != nil && (p < 0 || p >= len(c.Processes)) {
-			return fail("operation %d belongs to process %d, but %d processes have names; name them all, or set Processes to nil", i, p, len(c.Processes))
+	for i, code := range h.process.code {
+		if p := h.process.numberOf(code); h.Processes != nil && (p < 0 || p >= len(h.Processes)) {
+			return fail("operation %d belongs to process %d, but %d processes have names; name them all, or set Processes to nil", i, p, len(h.Processes))
 		}
 	}
 	return nil
@@ -70,27 +65,27 @@ func (c *validator) lengths() error {
 
 const outOfRange = "more than 54 years from the start of the run; all times must be nanoseconds on one clock"
 
-func (c *validator) ranges() error {
-	origin, builtInGo := c.Header.TimeOrigin, c.Format == "" && c.Origins == nil
-	for i, outcome := range c.outcome {
+func (h *recording) ranges() error {
+	origin, builtInGo := h.Header.TimeOrigin, h.Format == "" && h.Origins == nil
+	for i, outcome := range h.outcome {
 		switch {
 		case outcome > Info:
-			return c.Errorf(i, "invalid outcome %d; must be ok, fail or info", uint8(outcome))
-		case beyond(c.invoke[i]):
-			return c.Errorf(i, "invoke time %d is %s", origin+c.invoke[i], outOfRange)
-		case builtInGo && outcome != Info && origin+c.ret[i] == 0:
-			return c.Errorf(i, "it returns at 0, as if Return were never set; set Return, or set Outcome to history.Info if the call is pending")
-		case outcome != Info && beyond(c.ret[i]):
-			return c.Errorf(i, "return time %d is %s (a pending operation has outcome info)", origin+c.ret[i], outOfRange)
+			return h.Errorf(i, "invalid outcome %d; must be ok, fail or info", uint8(outcome))
+		case beyond(h.invoke[i]):
+			return h.Errorf(i, "invoke time %d is %s", origin+h.invoke[i], outOfRange)
+		case builtInGo && outcome != Info && origin+h.ret[i] == 0:
+			return h.Errorf(i, "it returns at 0, as if Return were never set; set Return, or set Outcome to history.Info if the call is pending")
+		case outcome != Info && beyond(h.ret[i]):
+			return h.Errorf(i, "return time %d is %s (a pending operation has outcome info)", origin+h.ret[i], outOfRange)
 		}
 	}
 	return nil
 }
 
-func (c *validator) clockErrors() error {
-	e := c.Header.ClockError
+func (h *recording) clockErrors() error {
+	e := h.Header.ClockError
 	fail := func(what string, ns int64) error {
-		return &Error{Path: c.Path, Msg: fmt.Sprintf("the clock error%s is %d ns; it must be between 0 and %d", what, ns, int64(MaxTime))}
+		return &Error{Path: h.Path, Msg: fmt.Sprintf("the clock error%s is %d ns; it must be between 0 and %d", what, ns, int64(MaxTime))}
 	}
 	if e.All < 0 || e.All > MaxTime {
 		return fail("", e.All)
@@ -104,32 +99,32 @@ func (c *validator) clockErrors() error {
 			return fail(fmt.Sprintf(" of node %q", node), ns)
 		}
 	}
-	for i := range c.n {
-		node := c.node.get(i)
+	for i := range h.n {
+		node := h.node.get(i)
 		if _, known := e.ByNode[node]; known {
 			continue
 		}
 		if node == "" {
-			return c.Errorf(i, "it names no node, but the clock error is given by node, for %s", strings.Join(nodes, ", "))
+			return h.Errorf(i, "it names no node, but the clock error is given by node, for %s", strings.Join(nodes, ", "))
 		}
-		return c.Errorf(i, "no clock error is given for its node %q, only for %s", node, strings.Join(nodes, ", "))
+		return h.Errorf(i, "no clock error is given for its node %q, only for %s", node, strings.Join(nodes, ", "))
 	}
 	return nil
 }
 
-func (c *validator) uniqueIDs() error {
+func (h *recording) uniqueIDs() error {
 	ascending := true
-	for i := 1; ascending && i < len(c.IDs); i++ {
-		ascending = c.IDs[i-1] < c.IDs[i]
+	for i := 1; ascending && i < len(h.IDs); i++ {
+		ascending = h.IDs[i-1] < h.IDs[i]
 	}
 	if ascending {
 		return nil
 	}
-	seen := make(map[int64]int, len(c.IDs))
-	for i, id := range c.IDs {
+	seen := make(map[int64]int, len(h.IDs))
+	for i, id := range h.IDs {
 		first, known := seen[id]
 		if known {
-			return c.Errorf(i, "duplicate id: %s and %s", c.position(first), c.position(i))
+			return h.Errorf(i, "duplicate id: %s and %s", h.position(first), h.position(i))
 		}
 		seen[id] = i
 	}
@@ -137,43 +132,43 @@ func (c *validator) uniqueIDs() error {
 }
 
 // position names an operation without its id.
-func (c *validator) position(i int) string {
-	if c.Origins != nil && c.Origins[i].Line > 0 {
-		return c.lineName(i)
+func (h *recording) position(i int) string {
+	if h.Origins != nil && h.Origins[i].Line > 0 {
+		return h.lineName(i)
 	}
 	return fmt.Sprintf("operation %d of the list", i)
 }
 
 // interval is the operation's call and return by the clock in force.
-func (c *validator) interval(i int) (call, ret int64) {
-	call, ret = c.invoke[i], c.ret[i]
-	if c.Order == ByLine {
-		call, ret = int64(c.Origins[i].Seq), int64(c.Origins[i].DoneSeq)
+func (h *recording) interval(i int) (call, ret int64) {
+	call, ret = h.invoke[i], h.ret[i]
+	if h.Order == ByLine {
+		call, ret = int64(h.Origins[i].Seq), int64(h.Origins[i].DoneSeq)
 	}
-	if c.outcome[i] == Info {
+	if h.outcome[i] == Info {
 		ret = Never
 	}
 	return call, ret
 }
 
 // at writes a time of the clock in force.
-func (c *validator) at(t int64) string {
-	if c.Order == ByLine {
+func (h *recording) at(t int64) string {
+	if h.Order == ByLine {
 		return fmt.Sprintf("event %d", t)
 	}
-	return fmt.Sprintf("%d ns", c.Header.TimeOrigin+t)
+	return fmt.Sprintf("%d ns", h.Header.TimeOrigin+t)
 }
 
-func (c *validator) intervals() error {
-	for i := range c.n {
-		call, ret := c.interval(i)
+func (h *recording) intervals() error {
+	for i := range h.n {
+		call, ret := h.interval(i)
 		switch {
 		case ret >= call:
-		case c.Order == ByLine && ret < 0:
-			return c.Errorf(i, "it is %s, but no line completes it; only an info operation has no completion", c.outcome[i])
+		case h.Order == ByLine && ret < 0:
+			return h.Errorf(i, "it is %s, but no line completes it; only an info operation has no completion", h.outcome[i])
 		default:
-			return c.Errorf(i, "the operation returns at %s, before it is invoked at %s%s",
-				c.at(ret), c.at(call), c.stepAdvice(call-ret))
+			return h.Errorf(i, "the operation returns at %s, before it is invoked at %s%s",
+				h.at(ret), h.at(call), h.stepAdvice(call-ret))
 		}
 	}
 	return nil
@@ -182,11 +177,11 @@ func (c *validator) intervals() error {
 // inTurn reports whether each process has its operations one after the other in
 // the list, and waits for its answers. What it does not see to be so may still
 // be: sessions looks closer.
-func (c *validator) inTurn() bool {
-	free := make([]int64, c.process.count) // by process: since when it may call again
+func (h *recording) inTurn() bool {
+	free := make([]int64, h.process.count) // by process: since when it may call again
 	called := make([]bool, len(free))
-	for i, p := range c.process.code {
-		call, ret := c.interval(i)
+	for i, p := range h.process.code {
+		call, ret := h.interval(i)
 		if called[p] && (call < free[p] || free[p] == Never) {
 			return false
 		}
@@ -195,61 +190,56 @@ func (c *validator) inTurn() bool {
 	return true
 }
 
-// processOf names the process of operation i.
-func (c *validator) processOf(i int) string {
-	return c.nameOf(c.process.numberOf(c.process.code[i]))
-}
-
 // sessions checks that each process waits for its answers.
-func (c *validator) sessions() error {
-	if c.inTurn() {
+func (h *recording) sessions() error {
+	if h.inTurn() {
 		return nil
 	}
-	order := algo.Identity(c.n)
+	order := algo.Identity(h.n)
 	algo.Sort32Func(order, func(a, b int32) int {
-		p, q := c.process.numberOf(c.process.code[a]), c.process.numberOf(c.process.code[b])
+		p, q := h.process.numberOf(h.process.code[a]), h.process.numberOf(h.process.code[b])
 		if p != q {
 			return cmp.Compare(p, q)
 		}
-		callA, retA := c.interval(int(a))
-		callB, retB := c.interval(int(b))
+		callA, retA := h.interval(int(a))
+		callB, retB := h.interval(int(b))
 		return cmp.Or(cmp.Compare(callA, callB), cmp.Compare(retA, retB), cmp.Compare(a, b))
 	})
 	for k := 1; k < len(order); k++ {
 		a, b := int(order[k-1]), int(order[k])
-		if c.process.code[a] != c.process.code[b] {
+		if h.process.code[a] != h.process.code[b] {
 			continue
 		}
-		_, ret := c.interval(a)
-		call, _ := c.interval(b)
+		_, ret := h.interval(a)
+		call, _ := h.interval(b)
 		switch {
-		case c.outcome[a] == Info:
-			return c.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and give both the same client field%s",
-				c.processOf(b), c.at(call), c.Where(a), c.inFile("; if the client is asynchronous, use --async", ""))
+		case h.outcome[a] == Info:
+			return h.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and give both the same client field%s",
+				h.processName(h.process.code[b]), h.at(call), h.Where(a), h.inFile("; if the client is asynchronous, use --async", ""))
 		case ret > call:
-			return c.Errorf(b, "process %s invokes this operation at %s, while its %s is in flight until %s; %s%s",
-				c.processOf(b), c.at(call), c.Where(a), c.at(ret), c.asyncAdvice(), c.stepAdvice(ret-call))
+			return h.Errorf(b, "process %s invokes this operation at %s, while its %s is in flight until %s; %s%s",
+				h.processName(h.process.code[b]), h.at(call), h.Where(a), h.at(ret), h.asyncAdvice(), h.stepAdvice(ret-call))
 		}
 	}
 	return nil
 }
 
 // asyncAdvice says how to record a client with several calls in flight.
-func (c *validator) asyncAdvice() string {
-	return "if the client is asynchronous, " + c.inFile("use --async", "give each concurrent call its own process")
+func (h *recording) asyncAdvice() string {
+	return "if the client is asynchronous, " + h.inFile("use --async", "give each concurrent call its own process")
 }
 
 // inFile chooses between advice for a file, where flags apply, and for a history built in Go.
-func (c *validator) inFile(file, inGo string) string {
-	if c.Format == "" || c.Path == "" {
+func (h *recording) inFile(file, inGo string) string {
+	if h.Format == "" || h.Path == "" {
 		return inGo
 	}
 	return file
 }
 
 // stepAdvice says how to accept a clock that stepped back by ns, and what is then no longer checked.
-func (c *validator) stepAdvice(ns int64) string {
-	if c.Order == ByLine || ns <= c.Header.ClockError.All {
+func (h *recording) stepAdvice(ns int64) string {
+	if h.Order == ByLine || ns <= h.Header.ClockError.All {
 		return ""
 	}
 	return fmt.Sprintf("; if the clock stepped back, set --clock-error to at least %v, "+
@@ -257,8 +247,8 @@ func (c *validator) stepAdvice(ns int64) string {
 }
 
 // instants checks that TiesPrecede decides every order on a key.
-func (c *validator) instants() error {
-	if c.Header.Ties != TiesPrecede {
+func (h *recording) instants() error {
+	if h.Header.Ties != TiesPrecede {
 		return nil
 	}
 	type instant struct {
@@ -266,19 +256,19 @@ func (c *validator) instants() error {
 		at  int64
 	}
 	first := map[instant]int{}
-	for i := range c.n {
-		call, ret := c.interval(i)
-		if call != ret || c.outcome[i] == Fail {
+	for i := range h.n {
+		call, ret := h.interval(i)
+		if call != ret || h.outcome[i] == Fail {
 			continue
 		}
-		at := instant{c.key.get(i), call}
+		at := instant{h.key.get(i), call}
 		other, known := first[at]
 		if !known {
 			first[at] = i
 			continue
 		}
-		return c.Errorf(i, "it has zero duration at %s, as does %s on the same key; with ties precede neither comes first, so use ties concurrent",
-			c.at(call), c.Where(other))
+		return h.Errorf(i, "it has zero duration at %s, as does %s on the same key; with ties precede neither comes first, so use ties concurrent",
+			h.at(call), h.Where(other))
 	}
 	return nil
 }

@@ -317,29 +317,26 @@ func (v Value) Str() (string, bool) {
 // Elems returns the elements of an array or set (or of a ratio or tagged
 // value: its two parts); ok is false for any other kind.
 func (v Value) Elems() (elems []Value, ok bool) {
-	switch v.Kind() {
-	case KindArray:
-		elems = canonicalElems(v.Text(), 0)
-	case KindSet, KindRatio, KindTag:
-		elems = canonicalElems(v.Text(), strings.IndexByte(v.Text(), ':')+1)
-	default:
+	if k := v.Kind(); k != KindArray && k != KindSet && k != KindRatio && k != KindTag {
 		return nil, false
+	}
+	// The text of each of these kinds has the elements in its first array, as in {"$set":[1,2]}.
+	text := v.Text()
+	elems = []Value{}
+	for c := (Cursor{text, strings.IndexByte(text, '[') + 1}); c.More(); {
+		elems = append(elems, c.Value())
 	}
 	return elems, true
 }
 
 // Members returns the entries of an object or map, sorted by Compare of keys.
 func (v Value) Members() (ms []Member, ok bool) {
-	switch v.Kind() {
-	case KindObject:
-		ms = canonicalMembers(v.Text())
-	case KindMap:
-		for _, p := range canonicalElems(v.Text(), strings.IndexByte(v.Text(), ':')+1) {
-			kv, _ := p.Elems()
-			ms = append(ms, Member{kv[0], kv[1]})
-		}
-	default:
+	if k := v.Kind(); k != KindObject && k != KindMap {
 		return nil, false
+	}
+	ms = make([]Member, 0, 4) // most objects then take one allocation
+	for key, value := range v.Literal().Members() {
+		ms = append(ms, Member{key.Value(), value.Value()})
 	}
 	return ms, true
 }
@@ -419,22 +416,30 @@ func Compare(a, b Value) int {
 // FoldNumbers returns v with every decimal of integral value below 10^60
 // replaced by the integer, at any depth: the meaning of --numeric equal.
 func (v Value) FoldNumbers() Value {
+	if v.Kind() != KindDecimal {
+		return v.MapParts(Value.FoldNumbers)
+	}
+	if whole, ok := strings.CutSuffix(v.Text(), ".0"); ok && isInteger(whole) {
+		v, _ = Number(whole)
+	}
+	return v
+}
+
+// MapParts applies f to the elements of an array or a set, or to the keys and values of an object or a map. Any other
+// value stays as it is, and so does a map in which two keys would become equal.
+func (v Value) MapParts(f func(Value) Value) Value {
 	switch v.Kind() {
-	case KindDecimal:
-		if whole, ok := strings.CutSuffix(v.Text(), ".0"); ok && isInteger(whole) {
-			n, _ := Number(whole)
-			return n
-		}
 	case KindArray, KindSet:
 		elems, _ := v.Elems()
-		if elems = algo.Map(elems, Value.FoldNumbers); v.Kind() == KindSet {
+		elems = algo.Map(elems, f)
+		if v.Kind() == KindSet {
 			return Set(elems...)
 		}
 		return Array(elems...)
 	case KindObject, KindMap:
 		ms, _ := v.Members()
 		for i := range ms {
-			ms[i] = Member{ms[i].Key.FoldNumbers(), ms[i].Value.FoldNumbers()}
+			ms[i] = Member{f(ms[i].Key), f(ms[i].Value)}
 		}
 		if o, err := Object(ms...); err == nil {
 			return o

@@ -1,7 +1,9 @@
 package history
 
 import (
+	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -265,17 +267,12 @@ func pick[T any](s []T, keep []int32) []T {
 // Keys returns the positions of each key's operations, by key code; a code
 // without operations (all failed) has none.
 func (v *View) Keys() [][]int32 {
-	byKey, counts, room := make([][]int32, len(v.KeyName)), make([]int, len(v.KeyName)), make([]int32, len(v.Key))
-	for _, k := range v.Key {
-		counts[k]++
-	}
-	for k, n := range counts {
-		if n > 0 {
-			byKey[k], room = room[:0:n], room[n:]
+	lists := algo.GroupIndexes(len(v.KeyName), v.Key)
+	byKey := make([][]int32, lists.Len())
+	for k := range lists.Len() {
+		if ops := lists.Of(k); len(ops) > 0 {
+			byKey[k] = slices.Clip(ops)
 		}
-	}
-	for i, k := range v.Key {
-		byKey[k] = append(byKey[k], int32(i))
 	}
 	return byKey
 }
@@ -297,21 +294,13 @@ func compareKeys(a, b string) int {
 	y, errY := strconv.ParseInt(b, 10, 64)
 	switch {
 	case errX == nil && errY == nil && x != y:
-		if x < y {
-			return -1
-		}
-		return 1
-	case (errX == nil) != (errY == nil):
-		if errX == nil {
-			return -1
-		}
-		return 1
-	case a < b:
+		return cmp.Compare(x, y)
+	case errX == nil && errY != nil:
 		return -1
-	case a > b:
+	case errX != nil && errY == nil:
 		return 1
 	}
-	return 0
+	return strings.Compare(a, b)
 }
 
 // Positions are the positions in the View, from 0 on. It must not be changed: it is

@@ -5,57 +5,37 @@ package logtext
 // pairs, or a structure as Python, Java or JavaScript prints it.
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/reading"
 )
 
-// Part is a piece of a cell. A piece without a name of its own is named by its position, from 0.
-type Part struct {
-	Name  string
-	Value history.Value
-}
-
-// Parts returns the pieces of v. A number or a single word is its own only piece.
-func Parts(v history.Value) []Part {
+// Parts returns the pieces of v. A number or a single word is its own only piece. A piece without a name of its own is
+// named by its position, from 0.
+func Parts(v history.Value) []reading.Part {
 	if text, isText := v.Str(); isText {
-		if parsed, err := history.ParseValue(text); err == nil && IsContainer(parsed) {
+		if parsed, err := history.ParseValue(text); err == nil && reading.IsCompound(parsed) {
 			return Parts(parsed)
 		}
 		s := scanner{text: strings.TrimSpace(text)}
 		parts := s.sequence(0)
-		if len(parts) == 1 && parts[0].Name == "" && IsContainer(parts[0].Value) {
+		if len(parts) == 1 && parts[0].Name == "" && reading.IsCompound(parts[0].Value) {
 			return Parts(parts[0].Value)
 		}
 		return numbered(parts)
 	}
-	var parts []Part
-	members, _ := v.Members()
-	for _, member := range members {
-		name, isText := member.Key.Str()
-		if !isText {
-			name = member.Key.Label()
-		}
-		parts = append(parts, Part{Name: name, Value: member.Value})
+	if reading.IsCompound(v) || v == history.Absent || v == history.Null {
+		return numbered(reading.Parts(v))
 	}
-	elements, _ := v.Elems()
-	for _, element := range elements {
-		parts = append(parts, Part{Value: element})
-	}
-	if !IsContainer(v) && v != history.Absent && v != history.Null {
-		parts = []Part{{Value: v}}
-	}
-	return numbered(parts)
-}
-
-// IsContainer reports whether v is an object or a list.
-func IsContainer(v history.Value) bool {
-	return v.Kind() == history.KindObject || v.Kind() == history.KindMap || v.Kind() == history.KindArray
+	return numbered([]reading.Part{{Value: v}})
 }
 
 // numbered names the parts that have no name by their position among those.
-func numbered(parts []Part) []Part {
+func numbered(parts []reading.Part) []reading.Part {
 	position := 0
 	for i := range parts {
 		if parts[i].Name == "" {
@@ -80,7 +60,7 @@ const (
 )
 
 // sequence reads pieces up to a closing bracket. bracket is the opening one, or 0 for the whole text.
-func (s *scanner) sequence(bracket byte) (parts []Part) {
+func (s *scanner) sequence(bracket byte) (parts []reading.Part) {
 	for {
 		s.text = strings.TrimLeft(s.text, separators)
 		switch {
@@ -96,18 +76,18 @@ func (s *scanner) sequence(bracket byte) (parts []Part) {
 		name := s.name(bracket == '{')
 		value, isCall := s.value()
 		if !isCall {
-			parts = append(parts, Part{Name: name, Value: value})
+			parts = append(parts, reading.Part{Name: name, Value: value})
 			continue
 		}
 		// In put(k, v) the arguments count as further words. A wrapper such as Decimal('7') stands for its content.
 		arguments := s.group()
 		switch {
 		case name == "" && bracket == 0:
-			parts = append(append(parts, Part{Value: value}), arguments...)
+			parts = append(append(parts, reading.Part{Value: value}), arguments...)
 		case len(arguments) == 1 && arguments[0].Name == "":
-			parts = append(parts, Part{Name: name, Value: arguments[0].Value})
+			parts = append(parts, reading.Part{Name: name, Value: arguments[0].Value})
 		default:
-			parts = append(parts, Part{Name: name, Value: container(arguments)})
+			parts = append(parts, reading.Part{Name: name, Value: container(arguments)})
 		}
 	}
 }
@@ -196,11 +176,11 @@ func (s *scanner) value() (v history.Value, isCall bool) {
 }
 
 // group reads the pieces between the bracket that comes next and the one that closes it.
-func (s *scanner) group() []Part {
+func (s *scanner) group() []reading.Part {
 	if s.depth == maxDepth {
 		rest := s.text
 		s.text = ""
-		return []Part{{Value: history.String(rest)}}
+		return []reading.Part{{Value: history.String(rest)}}
 	}
 	bracket := s.text[0]
 	s.text = s.text[1:]
@@ -210,13 +190,8 @@ func (s *scanner) group() []Part {
 }
 
 // container returns a list of the parts, or an object if some have names and no name is repeated.
-func container(parts []Part) history.Value {
-	var values []history.Value
-	hasNames := false
-	for _, part := range parts {
-		values = append(values, part.Value)
-		hasNames = hasNames || part.Name != ""
-	}
+func container(parts []reading.Part) history.Value {
+	hasNames := slices.ContainsFunc(parts, func(part reading.Part) bool { return part.Name != "" })
 	var members []history.Member
 	for _, part := range numbered(parts) {
 		members = append(members, history.Member{Key: history.String(part.Name), Value: part.Value})
@@ -224,7 +199,7 @@ func container(parts []Part) history.Value {
 	if object, err := history.Object(members...); hasNames && err == nil {
 		return object
 	}
-	return history.Array(values...)
+	return history.Array(algo.Map(parts, func(part reading.Part) history.Value { return part.Value })...)
 }
 
 // Variant returns the words that a cell adds to the name of its operation, as NX does to SET. An object adds the names

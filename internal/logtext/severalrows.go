@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // SelectRows is the verb of a SELECT of several rows.
@@ -87,14 +88,11 @@ func (schema Schema) RowsRead(s Statement, result history.Value) ([]RowRead, err
 		if len(cells) == 2 && strings.EqualFold(cells[0].Name, value) {
 			slices.Reverse(cells)
 		}
-		if !IsContainer(row.Value) || len(cells) != 2 || cells[0].Name != "0" &&
+		if !reading.IsCompound(row.Value) || len(cells) != 2 || cells[0].Name != "0" &&
 			!strings.EqualFold(cells[0].Name, key) {
 			return nil, fmt.Errorf("its result must be a list of rows, each with %s and %s", key, value)
 		}
-		name, isText := cells[0].Value.Str()
-		if !isText {
-			name = cells[0].Value.Text()
-		}
+		name := reading.Spelling(cells[0].Value)
 		if earlier := values[name]; earlier != history.Absent && earlier != history.Null {
 			return nil, fmt.Errorf("its result has the row %s twice", name)
 		}

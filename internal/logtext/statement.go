@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"pinyon/internal/reading"
 )
 
 // Statement is what a statement does.
@@ -75,7 +77,7 @@ var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one co
 	"a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
 
 // ParseStatement splits a statement. parameters are the values of its placeholders, such as ?, $1 and :id.
-func ParseStatement(text string, parameters []Part) (Statement, error) {
+func ParseStatement(text string, parameters []reading.Part) (Statement, error) {
 	text = strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(bind(text, parameters)), ";"))
 	words := wordsOf(text)
 	if len(words) == 0 {
@@ -113,7 +115,7 @@ func wordsOf(text string) []string {
 }
 
 // bind replaces the placeholders outside quotes with their parameters.
-func bind(text string, parameters []Part) string {
+func bind(text string, parameters []reading.Part) string {
 	if len(parameters) == 0 {
 		return text
 	}
@@ -123,7 +125,7 @@ func bind(text string, parameters []Part) string {
 			return marker
 		}
 		name := strings.Trim(strings.TrimSuffix(marker, ")s"), "$:@%(")
-		at := slices.IndexFunc(parameters, func(p Part) bool { return strings.TrimLeft(p.Name, ":@") == name })
+		at := slices.IndexFunc(parameters, func(p reading.Part) bool { return strings.TrimLeft(p.Name, ":@") == name })
 		if number, err := strconv.Atoi(strings.TrimLeft(name, "pP")); parameters[0].Name == "0" {
 			// The parameters are a list. A marker without a number counts from the left, and @p0 is the first.
 			at = count

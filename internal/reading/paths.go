@@ -33,8 +33,7 @@ type Part struct {
 
 // IsCompound reports whether v is an array or an object.
 func IsCompound(v history.Value) bool {
-	_, isObject := v.Members()
-	return isObject || v.Kind() == history.KindArray
+	return v.Kind() == history.KindObject || v.Kind() == history.KindMap || v.Kind() == history.KindArray
 }
 
 // Parts returns the elements of an array or the fields of an object, and nil for any other value.

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -87,10 +88,8 @@ func (r *chaosReader) header(h *history.Raw) {
 		switch of {
 		case chaosRegister, chaosFlagRegister, chaosCasRegister:
 			h.Header.Model = "register"
-			for i := range h.Len() {
-				if h.Op(i).F == "cas" {
-					h.Header.Model = "cas-register"
-				}
+			if slices.Contains(h.OperationNames(), "cas") {
+				h.Header.Model = "cas-register"
 			}
 		case chaosKV:
 			h.Header.Model, h.Header.Initial = "kv", chaosPairs(dumped)

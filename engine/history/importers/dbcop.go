@@ -43,17 +43,19 @@ func isDbcop(text string) bool {
 	return strings.Contains(head, `"events"`) && dbcopStart().MatchString(head)
 }
 
-// dbcopStep is a read or a write.
-type dbcopStep struct {
-	write      bool
-	key, value history.Value
+// dbcopStep returns a read or a write.
+func dbcopStep(isWrite bool, key, version history.Value) rowStep {
+	if isWrite {
+		return writeStep("w", key, version)
+	}
+	return readStep(key, version)
 }
 
 type dbcopTransaction struct {
 	session   int
 	line      int32
 	committed bool
-	steps     []dbcopStep
+	steps     []rowStep
 }
 
 // dbcopReader parses the file, from the offset at up to end. Of jsonRows, skip passes white space, next does so
@@ -135,17 +137,17 @@ func (r *dbcopReader) readText() error {
 func isRule(line, character string) bool { return line != "" && strings.Trim(line, character) == "" }
 
 // dbcopStepOfText parses an event of the text form.
-func dbcopStepOfText(event string) (step dbcopStep, ok bool) {
+func dbcopStepOfText(event string) (step rowStep, ok bool) {
 	variable, version, isWrite := strings.Cut(event, ":=")
 	if !isWrite {
 		variable, version, _ = strings.Cut(event, "==")
 	}
-	step = dbcopStep{write: isWrite, key: history.String(strings.ToValidUTF8(variable, "?")), value: history.Null}
+	key := history.String(strings.ToValidUTF8(variable, "?"))
 	if version == "?" && !isWrite {
-		return step, variable != ""
+		return readStep(key, history.Null), variable != ""
 	}
-	step.value, _, ok = plumeField(version+" ", ' ')
-	return step, ok && variable != ""
+	value, _, ok := plumeField(version+" ", ' ')
+	return dbcopStep(isWrite, key, value), ok && variable != ""
 }
 
 func (r *dbcopReader) expectEnd() error {
@@ -242,7 +244,7 @@ func (r *dbcopReader) transaction(session int) error {
 }
 
 // dbcopStepOf parses an event in the new form, which has one member, or in the old form.
-func dbcopStepOf(event history.Literal) (step dbcopStep, ok bool) {
+func dbcopStepOf(event history.Literal) (step rowStep, ok bool) {
 	var name, access history.Literal
 	count := 0
 	for name, access = range event.Members() {
@@ -250,14 +252,14 @@ func dbcopStepOf(event history.Literal) (step dbcopStep, ok bool) {
 	}
 	if count == 1 {
 		verb := fName(name.Value())
-		step = dbcopStep{key: access.Get("variable").Value(), value: access.Get("version").Value()}
-		step.write = verb == "Write"
+		step = dbcopStep(verb == "Write", access.Get("variable").Value(), access.Get("version").Value())
 		ok = verb == "Write" || verb == "Read"
 	} else {
-		step = dbcopStep{key: event.Get("variable").Value(), value: event.Get("value").Value()}
-		step.write, ok = event.Get("write").Value().Bool()
+		var isWrite bool
+		isWrite, ok = event.Get("write").Value().Bool()
+		step = dbcopStep(isWrite, event.Get("variable").Value(), event.Get("value").Value())
 	}
-	return step, ok && step.key != history.Absent && step.value != history.Absent
+	return step, ok && step.key != history.Absent && step.output != history.Absent
 }
 
 // operations returns the transactions as operations of the model rw-register, whose input and output are lists of
@@ -267,22 +269,16 @@ func (r *dbcopReader) operations() *intervals {
 	zeroIsWritten := map[history.Value]bool{}
 	for _, txn := range r.transactions {
 		for _, step := range txn.steps {
-			if step.write && step.value == zero {
+			if step.verb == "w" && step.output == zero {
 				zeroIsWritten[step.key] = true
 			}
 		}
 	}
 	x := &intervals{src: r.src, h: history.NewRaw(len(r.transactions))}
 	for i, txn := range r.transactions {
-		var steps []rowStep
-		for _, step := range txn.steps {
-			switch {
-			case step.write:
-				steps = append(steps, writeStep("w", step.key, step.value))
-			case step.value == zero && !zeroIsWritten[step.key]:
-				steps = append(steps, readStep(step.key, history.Null))
-			default:
-				steps = append(steps, readStep(step.key, step.value))
+		for k, step := range txn.steps {
+			if step.output == zero && !zeroIsWritten[step.key] { // so it is a read
+				txn.steps[k].output = history.Null
 			}
 		}
 		op := rawOp{F: "txn"}
@@ -290,7 +286,7 @@ func (r *dbcopReader) operations() *intervals {
 			op.Outcome = history.Fail
 		}
 		x.add(history.Int(int64(txn.session)), op, txn.line)
-		setSteps(x.h, i, steps)
+		setSteps(x.h, i, txn.steps)
 	}
 	return x
 }

@@ -120,8 +120,8 @@ func FuzzLoad(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte, choice uint8) {
 		o := Options{}
-		if n := int(choice>>2) % (len(formats()) + 1); n > 0 {
-			o.Format = formats()[n-1].Name
+		if n := int(choice>>2) % (len(Formats()) + 1); n > 0 {
+			o.Format = Formats()[n-1].Name
 		}
 		o.Strict = choice&1 == 1
 		if choice&2 == 2 {

@@ -89,7 +89,7 @@ func (r *edn) checkText(t string, at int) error {
 }
 
 // number reads an integer (with N), a decimal (with M), a ratio or a
-// hexadecimal integer.
+// hexadecimal integer. t starts with a digit, after any sign.
 func number(t string) (history.Value, bool) {
 	sign, body := "", t
 	if t[0] == '+' || t[0] == '-' {
@@ -112,7 +112,7 @@ func number(t string) (history.Value, bool) {
 		return n, true
 	}
 	body = strings.TrimSuffix(body, "M")
-	if len(body) > 1 && body[0] == '0' && isDigit(body[1]) || !plainDecimal(body) {
+	if len(body) > 1 && body[0] == '0' && isDigit(body[1]) {
 		return history.Absent, false
 	}
 	if !strings.ContainsAny(body, ".eE") {
@@ -129,20 +129,6 @@ func integer(sign, digits string) (history.Value, bool) {
 	}
 	v, err := history.Number(sign + digits)
 	return v, err == nil
-}
-
-// plainDecimal reports whether t is digits[.digits][e[sign]digits], with a
-// dangling point allowed as Clojure does.
-func plainDecimal(t string) bool {
-	mant, exp, hasExp := strings.Cut(strings.ToLower(t), "e")
-	if hasExp {
-		exp = strings.TrimLeft(exp[:min(1, len(exp))], "+-") + exp[min(1, len(exp)):]
-		if exp == "" || strings.Trim(exp, "0123456789") != "" {
-			return false
-		}
-	}
-	whole, frac, _ := strings.Cut(mant, ".")
-	return whole != "" && strings.Trim(whole+frac, "0123456789") == ""
 }
 
 // str reads the string at the current place.
@@ -190,26 +176,7 @@ func (r *edn) escape(i int) (string, int, error) {
 	if r.s[i+1] != 'u' {
 		return "", 0, r.fail(i, "unknown escape in a string")
 	}
-	c, ok := hex4(r.s, i+2)
-	if !ok {
-		return "", 0, r.fail(i, `\u must be followed by four hexadecimal digits`)
-	}
-	if !utf16.IsSurrogate(c) {
-		return string(c), 6, nil
-	}
-	low, ok := hex4(r.s, i+8)
-	if pair := utf16.DecodeRune(c, low); ok && r.s[i+6:i+8] == `\u` && pair != utf8.RuneError {
-		return string(pair), 12, nil
-	}
-	return "", 0, r.fail(i, "unpaired surrogate")
-}
-
-func hex4(s string, at int) (rune, bool) {
-	if at+4 > len(s) {
-		return 0, false
-	}
-	n, err := strconv.ParseUint(s[at:at+4], 16, 16)
-	return rune(n), err == nil
+	return history.UnescapeUnicode(r.s, i)
 }
 
 // char reads a character: \a, \newline, \u0041 or \o101.

@@ -71,7 +71,7 @@ func setLevels(h *history.Records, events []ednLine) {
 		algo.Sort32StableFunc(order, func(a, b int32) int {
 			p, q := &h.Ops[events[a].index], &h.Ops[events[b].index]
 			// Stable: by the index of the operation, and its call before its return.
-			return cmp.Or(cmp.Compare(p.Invoke, q.Invoke), cmp.Compare(ending(p), ending(q)))
+			return cmp.Or(cmp.Compare(p.Invoke, q.Invoke), cmp.Compare(p.Return, q.Return))
 		})
 		for k := 1; k < len(order); k++ {
 			if before, e := events[order[k-1]], &events[order[k]]; before.at == e.at {
@@ -87,13 +87,6 @@ func eventRank(l ednLine) int {
 		return 1
 	}
 	return 0
-}
-
-func ending(op *rawOp) int64 {
-	if op.Outcome == history.Info {
-		return history.Never
-	}
-	return op.Return
 }
 
 // withNotes puts the notes between the events.

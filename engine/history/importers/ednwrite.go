@@ -14,9 +14,9 @@ import (
 	"pinyon/internal/reading"
 )
 
-// WriteEDN writes h as Jepsen's history.edn: one map a line, with :index,
+// WriteEDN writes raw as Jepsen's history.edn: one map a line, with :index,
 // :time, :type, :process, :f and :value, hints and the node as extra keys, and
-// :error. Loading it gives h back, and so does loading WriteNative's output of
+// :error. Loading it gives raw back, and so does loading WriteNative's output of
 // it:
 //
 //   - The first line is a comment that holds the header and says which clock
@@ -35,15 +35,12 @@ import (
 // It fails with an *history.Error on an operation without a name, on a line
 // order without lines, and where WriteNative cannot say that an output was not
 // recorded.
-func WriteEDN(w io.Writer, h *history.Raw) error {
-	raw, err := recorded(h)
+func WriteEDN(w io.Writer, raw *history.Raw) error {
+	raw, err := recorded(raw)
 	if err != nil {
 		return err
 	}
-	return writeMaps(w, raw.Records())
-}
-
-func writeMaps(w io.Writer, h *history.Records) error {
+	h := raw.Records()
 	e := &ednWriter{h: h, w: bufio.NewWriterSize(w, 1<<16), names: map[string]string{}}
 	e.keys = map[string]history.Value{}
 	if h.Order == history.ByLine && h.Origins == nil && len(h.Ops) > 0 {
@@ -134,11 +131,7 @@ func (e *ednWriter) nameProcesses() {
 	}
 	own := make([]history.Value, count)
 	for p := range own {
-		own[p] = history.Int(int64(p))
-		if e.h.Processes != nil {
-			own[p] = e.h.Processes[p]
-		}
-		own[p] = ednProcess(own[p])
+		own[p] = ednProcess(e.h.ProcessValue(p))
 		used[own[p]] = true
 	}
 	next := int64(0)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // kind is the type of an event.
@@ -130,10 +131,7 @@ func fName(v history.Value) string {
 	if v == history.Null {
 		return ""
 	}
-	if name, ok := v.Str(); ok {
-		return name
-	}
-	return v.Label()
+	return reading.Spelling(v)
 }
 
 // name is fName of the entry's value, from its source text where possible.

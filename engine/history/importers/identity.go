@@ -63,41 +63,15 @@ func withoutIdentity(v history.Value) (same, identity history.Value) {
 		if s, _ := v.Str(); javaIdentity().MatchString(s) || otherIdentity().MatchString(s) {
 			return v, v
 		}
-	case history.KindArray, history.KindSet:
-		elems, _ := v.Elems()
-		if identity = eachWithout(elems); identity != history.Absent {
-			return v, identity
-		}
-		if v.Kind() == history.KindSet {
-			return history.Set(elems...), identity
-		}
-		return history.Array(elems...), identity
-	case history.KindObject, history.KindMap:
-		members, _ := v.Members()
-		for i, m := range members {
-			half := []history.Value{m.Key, m.Value}
-			if identity = eachWithout(half); identity != history.Absent {
-				return v, identity
-			}
-			members[i] = history.Member{Key: half[0], Value: half[1]}
-		}
-		if o, err := history.Object(members...); err == nil {
-			return o, identity
-		}
 	case history.KindTag:
 		return objectWithout(v)
 	}
-	return v, history.Absent
-}
-
-// eachWithout does the same to each of vs, in place.
-func eachWithout(vs []history.Value) (identity history.Value) {
-	for i := range vs {
-		if vs[i], identity = withoutIdentity(vs[i]); identity != history.Absent {
-			return identity
-		}
-	}
-	return history.Absent
+	same = v.MapParts(func(part history.Value) history.Value {
+		part, found := withoutIdentity(part)
+		identity = cmp.Or(identity, found)
+		return part
+	})
+	return same, identity
 }
 
 // objectWithout reads #object[class 0x7ff1c9b text].

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
 	"pinyon/internal/formatrules"
 	"pinyon/internal/phrase"
 )
@@ -68,61 +67,51 @@ type Defaults = formatrules.Rules
 type FormatInfo struct {
 	Name, Doc string
 	Defaults  Defaults
-}
-
-// format is a FormatInfo with its reader.
-type format struct {
-	FormatInfo
-	read reader
+	read      reader
 }
 
 type reader func(*source, *Options, *Report) (*history.Raw, error)
 
-func describe(name, doc string) FormatInfo {
-	return FormatInfo{Name: name, Doc: doc, Defaults: formatrules.Of(name)}
+func describe(name, doc string, read reader) FormatInfo {
+	return FormatInfo{Name: name, Doc: doc, Defaults: formatrules.Of(name), read: read}
 }
 
-// formats is the registry, in the order in which Formats lists it.
-func formats() []format {
-	return []format{
-		{describe("native", "Pinyon's own JSON Lines"), byTimes(readNative)},
-		{describe("jepsen-edn", "Jepsen's history.edn: one EDN map per line"), readEDN},
-		{describe("knossos", "one EDN vector or list of maps, or [process type f value] tuples"), readEDN},
-		{describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns"), readLog},
-		{describe("jepsen-log", "jepsen.log: the columns of history.txt after a logger prefix"), readLog},
-		{describe("elle-json", "elle-cli: Jepsen's maps as JSON, in an array or one per line"), readElleJSON},
-		{describe("plume", "transactions of Plume, PolySI and AWDIT: r(key,value,session,txn), or r key value"), byTimes(readPlume)},
-		{describe("dbcop", "dbcop's sessions of transactions, as JSON or as text: [x==1 x:=2]"), byTimes(readDbcop)},
-		{describe("etcd-log", "Jepsen logs of etcd as Porcupine ships them: one cas-register"), readLog},
-		{describe("porcupine-kv", "Porcupine's key-value logs: EDN maps with :key"), readEDN},
-		{describe("splitbrain", "Splitbrain's JSON Lines: one operation per line"), byTimes(readSplitbrain)},
-		{describe("violin", "violin's queue and stack logs: [id] call push(1), [id] return"), readViolin},
-		{describe("object-log", "fptlin, PolyLin and fastlin: # stack, then one timed operation per line"), byTimes(readObjectLog)},
-		{describe("etcd-report", "an etcd robustness report: client-*/operations.json"), byTimes(readEtcdReport)},
-		{describe("chaos", "the JSON Lines of chaos (tipocket): action, proc, time, data"), readChaos},
-		{describe("s2", "the records of S2's verification: JSON Lines of Start and Finish"), readS2},
-		{describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output"), readTurnpike},
-		{describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads"), readTurnpikeEvents},
-		{describe("table", "CSV, JSON Lines or logfmt, with --map; Porcupine's []Operation as JSON"), readTable},
+// Formats lists what Load reads.
+func Formats() []FormatInfo {
+	return []FormatInfo{
+		describe("native", "Pinyon's own JSON Lines", byTimes(readNative)),
+		describe("jepsen-edn", "Jepsen's history.edn: one EDN map per line", readEDN),
+		describe("knossos", "one EDN vector or list of maps, or [process type f value] tuples", readEDN),
+		describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns", readLog),
+		describe("jepsen-log", "jepsen.log: the columns of history.txt after a logger prefix", readLog),
+		describe("elle-json", "elle-cli: Jepsen's maps as JSON, in an array or one per line", readElleJSON),
+		describe("plume", "transactions of Plume, PolySI and AWDIT: r(key,value,session,txn), or r key value", byTimes(readPlume)),
+		describe("dbcop", "dbcop's sessions of transactions, as JSON or as text: [x==1 x:=2]", byTimes(readDbcop)),
+		describe("etcd-log", "Jepsen logs of etcd as Porcupine ships them: one cas-register", readLog),
+		describe("porcupine-kv", "Porcupine's key-value logs: EDN maps with :key", readEDN),
+		describe("splitbrain", "Splitbrain's JSON Lines: one operation per line", byTimes(readSplitbrain)),
+		describe("violin", "violin's queue and stack logs: [id] call push(1), [id] return", readViolin),
+		describe("object-log", "fptlin, PolyLin and fastlin: # stack, then one timed operation per line", byTimes(readObjectLog)),
+		describe("etcd-report", "an etcd robustness report: client-*/operations.json", byTimes(readEtcdReport)),
+		describe("chaos", "the JSON Lines of chaos (tipocket): action, proc, time, data", readChaos),
+		describe("s2", "the records of S2's verification: JSON Lines of Start and Finish", readS2),
+		describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output", readTurnpike),
+		describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads", readTurnpikeEvents),
+		describe("table", "CSV, JSON Lines or logfmt, with --map; Porcupine's []Operation as JSON", readTable),
 	}
 }
 
-// Formats lists what Load reads, without the readers.
-func Formats() []FormatInfo {
-	return algo.Map(formats(), func(f format) FormatInfo { return f.FormatInfo })
-}
-
 func formatNames() string {
-	return phrase.Join(formats(), ", ", func(f format) string { return f.Name })
+	return phrase.Join(Formats(), ", ", func(f FormatInfo) string { return f.Name })
 }
 
-func findFormat(name string) (format, bool) {
-	for _, f := range formats() {
+func findFormat(name string) (FormatInfo, bool) {
+	for _, f := range Formats() {
 		if f.Name == name {
 			return f, true
 		}
 	}
-	return format{}, false
+	return FormatInfo{}, false
 }
 
 // check refuses option values that mean nothing, and sets aside a mapping that

@@ -20,6 +20,9 @@ type jsonRows struct {
 	// That caller must not keep the list of fields, which is reused for the next object.
 	isLazy bool
 	fields []entry
+
+	// skipsValues leaves all values unparsed. A field then has only its key, and its value as src, which starts at at.
+	skipsValues bool
 }
 
 func jsonSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
@@ -95,7 +98,14 @@ func (r *jsonRows) field(start int) (e entry, err error) {
 		return e, r.unclosed(start, "expected ':'")
 	}
 	r.at++
-	if c := r.next(); r.isLazy && (c == '{' || c == '[') {
+	c := r.next()
+	if r.skipsValues {
+		e.at = r.at
+		r.at = r.extent()
+		e.src = r.src.text[e.at:r.at]
+		return e, nil
+	}
+	if r.isLazy && (c == '{' || c == '[') {
 		e.src = r.src.text[r.at:r.extent()]
 		if literal, err := history.ParseLiteral(e.src); err == nil { // otherwise parseField may yet accept it
 			e.literal = literal

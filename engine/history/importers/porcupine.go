@@ -182,23 +182,25 @@ func (p *porcupineFields) mapping() (string, error) {
 
 // evidentModel returns the model that the names of the operations imply, or "".
 func evidentModel(h *history.Raw) string {
-	for _, m := range [...]struct {
-		name string
-		ops  []string
-	}{
-		{"kv", []string{"get", "put", "set", "append", "delete"}},
-		{"register", []string{"read", "write"}},
-		{"queue", []string{"enqueue", "dequeue", "enq", "deq"}},
-	} {
-		i := 0
-		for i < h.Len() && slices.Contains(m.ops, h.F(i)) {
-			i++
-		}
-		if i == h.Len() {
-			return m.name
-		}
+	switch {
+	case hasOnly(h, "get", "put", "set", "append", "delete"):
+		return "kv"
+	case hasOnly(h, "read", "write"):
+		return "register"
+	case hasOnly(h, "enqueue", "dequeue", "enq", "deq"):
+		return "queue"
 	}
 	return ""
+}
+
+// hasOnly reports whether every operation of h has one of these names.
+func hasOnly(h *history.Raw, names ...string) bool {
+	for i := range h.Len() {
+		if !slices.Contains(names, h.F(i)) {
+			return false
+		}
+	}
+	return true
 }
 
 func isZero(v history.Value) bool { return v == history.String("") || v == history.Int(0) }

@@ -16,6 +16,7 @@ import (
 type tableReader struct {
 	src         *source
 	m           *Mapping
+	opts        *Options
 	rep         *Report
 	x           *intervals // rows that are operations
 	kind        rowKind
@@ -26,16 +27,12 @@ type tableReader struct {
 	clock, took tableClock        // of instants, and of how long operations took
 	nulls       map[string]cell   // answers that may mean null, by their text
 	written     map[string]bool   // inputs of the same texts
-	clockError  int64
-	async       bool
-	exactTimes  bool              // see Options.ExactTimes
+	clockError  int64             // that of opts, less any resolution that it includes
 	okWithError int32             // a line that has an error but is taken as ok; 0: none
 	opNames     map[string]string // by the text of their cells
 
-	model             string                    // see Options.Model
 	versionAt         map[string]int            // see Mapping.versionIndex; for in and out
 	echoes            bool                      // see writesEcho
-	transactional     bool                      // see Options.Transactional
 	decimals          tableDecimals             // see tabledecimal.go
 	timestamps        []int64                   // by row, if rows have one time each, with or without a latency
 	statuses          map[string]history.Result // see meaningOfStatus
@@ -113,10 +110,9 @@ const (
 
 func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
 	r := &tableReader{kind: rows, src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
-	r.took.unix, r.clockError, r.async = notUnix, o.ClockError, o.Async
-	r.transactional = o.Transactional
-	r.model = o.Model
-	r.exactTimes = o.ExactTimes
+	r.opts = o
+	r.took.unix = notUnix
+	r.clockError = o.ClockError
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
 	r.statuses = map[string]history.Result{}
 	r.firstStatus = map[string]cell{}
@@ -157,7 +153,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	if err != nil {
 		return nil, err
 	}
-	err = cmp.Or(r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals(o.EqualNumbers))
+	err = cmp.Or(r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals())
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +164,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 			return nil, err
 		}
 	}
-	h, err := r.assemble(o)
+	h, err := r.assemble()
 	if err != nil {
 		return nil, err
 	}
@@ -214,15 +210,15 @@ func (r *tableReader) warnOfErrorsWithoutOutcome() {
 }
 
 // assemble makes a history of the rows that were read.
-func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
+func (r *tableReader) assemble() (*history.Raw, error) {
 	if r.x == nil {
 		if err := r.orderEvents(); err != nil {
 			return nil, err
 		}
-		return build(r.src, &r.events, o, r.rep)
+		return build(r.src, &r.events, r.opts, r.rep)
 	}
 	r.orderByTimestamps()
-	r.findResolution(o)
+	r.findResolution()
 	isOrdered := true
 	if r.rep.Resolution > 0 {
 		var err error
@@ -240,7 +236,7 @@ func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
 			return nil, err
 		}
 	}
-	withoutResolution := *o
+	withoutResolution := *r.opts
 	withoutResolution.ClockError = r.clockError
 	h, err := r.x.finish(&withoutResolution, r.rep)
 	if err != nil {
@@ -480,32 +476,32 @@ func (r *tableReader) name(row *tableRow) (string, error) {
 
 // showsStatements reports whether a row with the operation f shows that the table is a log of statements.
 func (r *tableReader) showsStatements(row *tableRow, f string) bool {
-	name := statementName(f)
+	name := StatementName(f)
 	key, _ := r.get(row, "key") // errors are reported when the row is read
 	in, _ := r.get(row, "in")
 	out, _ := r.get(row, "out")
 	_, hasTag := parseCommandTag(out.v)
 	switch {
-	case r.model == streamModel:
+	case r.opts.Model == streamModel:
 		return name == "begin"
 	case name == "begin" || endsTransaction(name):
-		return r.transactional || key.process() == history.Absent // a consumer of a stream commits a key
+		return r.opts.Transactional || key.process() == history.Absent // a consumer of a stream commits a key
 	case firstWord(f) == "select", hasTag && isSQLVerb(name):
 		return true
 	}
-	return r.transactional && name != "" && !in.isSteps() && in.text != "[]"
+	return r.opts.Transactional && name != "" && !in.isSteps() && in.text != "[]"
 }
 
 // statementOf returns the name of the statement in a cell, after op.NAME of the mapping.
 func (r *tableReader) statementOf(c cell) (string, error) {
 	renamed := r.src.renamed(r.m.ops, c.text)
-	if name := statementName(c.text); renamed == "" && name == firstWord(c.text) {
+	if name := StatementName(c.text); renamed == "" && name == firstWord(c.text) {
 		renamed = r.src.renamed(r.m.ops, name) // op.insert also renames INSERT INTO
 	}
-	name := statementName(cmp.Or(renamed, opName(c.text)))
-	certain := r.kind != statementRows || r.transactional || r.m.noClock || isSQLVerb(firstWord(c.text))
+	name := StatementName(cmp.Or(renamed, opName(c.text)))
+	certain := r.kind != statementRows || r.opts.Transactional || r.m.noClock || isSQLVerb(firstWord(c.text))
 	switch {
-	case r.model == streamModel && name != "begin" && !endsTransaction(name):
+	case r.opts.Model == streamModel && name != "begin" && !endsTransaction(name):
 		return cmp.Or(renamed, opName(c.text)), nil
 	case name != "":
 		return name, nil
@@ -526,7 +522,7 @@ func (r *tableReader) operation(row *tableRow) error {
 	if r.txns != nil {
 		f = r.withCondition(row, f)
 		// A consumer of a stream commits offsets, which is not the end of a transaction.
-		if r.model == streamModel && f == "commit" && r.namesOffsets(row, key) {
+		if r.opts.Model == streamModel && f == "commit" && r.namesOffsets(row, key) {
 			f = "commit-offsets"
 			cell, _ := r.get(row, "in")
 			in = cell.v

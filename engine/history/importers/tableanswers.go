@@ -91,7 +91,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 	switch {
 	case meaning == "ok", meaning == "fail", meaning == "info":
 		status.text = settledStatus + meaning
-	case d.model == "namespace" && (meaning != "accepted" || name != "lookup"):
+	case d.opts.Model == "namespace" && (meaning != "accepted" || name != "lookup"):
 		answers := map[string]history.Value{"missing": history.String("ENOENT"), "refused": history.String("EEXIST")}
 		if name == "unlink" {
 			answers["refused"] = history.String("ENOTEMPTY")
@@ -104,7 +104,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 		out = status.holding(history.True)
 	case meaning == "missing" && d.onlyReads(f):
 		out = status.holding(history.Null)
-	case meaning == "missing" && d.model == "kv" && name != "delete":
+	case meaning == "missing" && d.opts.Model == "kv" && name != "delete":
 		// Whatever the operation would have done, it changed nothing and found the key absent.
 		row.derived["f"] = status.holding(history.String("get"))
 		row.derived["in"] = status.holding(history.Absent)

@@ -79,10 +79,10 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	condition, _ := d.get(row, "if")
 	ifAbsent, _ := d.get(row, "if-absent")
 	f := d.operationOf(row)
-	if f == "exists" && d.model == "kv" {
+	if f == "exists" && d.opts.Model == "kv" {
 		return d.translateExists(row)
 	}
-	if f == "get-and-add" && d.model == "kv" {
+	if f == "get-and-add" && d.opts.Model == "kv" {
 		d.translateGetAndAdd(row)
 	}
 	if d.onlyReads(f) {

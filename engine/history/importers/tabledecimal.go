@@ -104,9 +104,8 @@ func (d *tableDecimals) add(c cell, text, name string, sent bool) {
 }
 
 // checkDecimals looks for two spellings of one number, once all rows are read. It returns errDecimalsAreText,
-// after a warning, if the table must be read again. equalNumbers says that the user has declared such spellings
-// equal.
-func (r *tableReader) checkDecimals(equalNumbers bool) error {
+// after a warning, if the table must be read again.
+func (r *tableReader) checkDecimals() error {
 	// bothSent describes the first two spellings of one number that were both sent by clients.
 	var bothSent string
 	earliest := map[history.Value]decimalSpelling{}
@@ -121,7 +120,7 @@ func (r *tableReader) checkDecimals(equalNumbers bool) error {
 		switch sent := earlier.sent && later.sent; {
 		case sent && bothSent == "":
 			bothSent = pair
-		case !sent && !equalNumbers:
+		case !sent && !r.opts.EqualNumbers:
 			return r.fail(later.first, later.name, "%s may be the same number or two different strings, and one of "+
 				"them was returned but never written; if they are strings, the store returned a wrong value. "+
 				"Use --numeric equal only if the store keeps numbers and may reformat them", pair)
@@ -130,7 +129,7 @@ func (r *tableReader) checkDecimals(equalNumbers bool) error {
 	switch {
 	case bothSent == "":
 		return nil
-	case equalNumbers:
+	case r.opts.EqualNumbers:
 		r.rep.warnMayHide("--numeric equal treats %s as the same number, although clients sent both; "+
 			"if they are strings, that can hide a violation", bothSent)
 		return nil

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/reading"
 )
 
 // namesByOperation are the names that may have a column of their own for one operation, as in out.get=value.
@@ -104,7 +105,7 @@ type deriver struct {
 	deliveries    map[receipt]delivery
 	verbs         map[string]bool        // the names of the statements that the log has
 	inTransaction map[history.Value]bool // by process
-	names         map[string]string      // the results of statementName
+	names         map[string]string      // the results of StatementName
 }
 
 // rowStatement is the statement of a row, and the cell that it was parsed from.
@@ -113,11 +114,11 @@ type rowStatement struct {
 	at cell
 }
 
-// nameOf is statementName, which is too slow to run for each row.
+// nameOf is StatementName, which is too slow to run for each row.
 func (d *deriver) nameOf(verb string) string {
 	name, known := d.names[verb]
 	if !known {
-		name = statementName(verb)
+		name = StatementName(verb)
 		d.names[verb] = name
 	}
 	return name
@@ -202,8 +203,7 @@ func (d *deriver) derive(row *tableRow) error {
 	}
 	if f := d.operationOf(row); d.m.columns["prefix"] != nil && (f == "list" || f == "scan") {
 		prefix, _ := d.get(row, "prefix")
-		keys, _ := history.Object(history.Member{Key: history.String("prefix"), Value: history.String(prefix.text)})
-		row.derived["in"] = prefix.holding(keys)
+		row.derived["in"] = prefix.holding(object("prefix", history.String(prefix.text)))
 		row.derived["key"] = prefix.holding(history.Absent)
 	}
 	return d.deriveStatus(row)
@@ -296,7 +296,7 @@ func (d *deriver) parseStatement(row *tableRow) (logtext.Statement, cell, error)
 			return logtext.Statement{}, text, err
 		}
 	}
-	var parameters []logtext.Part
+	var parameters []reading.Part
 	for _, column := range columns[1:] {
 		list, _ := row.find(column) // without its parameters, the statement is refused below
 		parameters = append(parameters, logtext.Parts(list.v)...)

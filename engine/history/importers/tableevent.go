@@ -75,7 +75,7 @@ func (r *tableReader) event(row *tableRow) error {
 		ev.say().status = status // what it means depends on the operation, which only the call need name
 	}
 	own.noOut = own.out == history.Absent
-	if r.async {
+	if r.opts.Async {
 		err = r.namesCall(row, &ev, f)
 	}
 	ev.share()
@@ -133,7 +133,7 @@ func (r *tableReader) orderEvents() error {
 				algo.SortStableFunc(order, times)
 			}
 		}
-		if !r.async {
+		if !r.opts.Async {
 			r.takeTurns(order)
 		}
 		if !slices.IsSorted(order) {
@@ -144,7 +144,7 @@ func (r *tableReader) orderEvents() error {
 			r.events = sorted
 		}
 	}
-	if r.async {
+	if r.opts.Async {
 		if err := separateCalls(r.src, &r.events, r.rep); err != nil {
 			return err
 		}
@@ -252,7 +252,6 @@ func (r *tableReader) settleOutput(call, done *event) {
 	case echo && (operation.kind.IsConditional() || operation.succeedsByEcho()):
 		done.exact().out = history.True
 	case operation.kind.ReturnsNoValue() && out == history.String(""):
-		own := done.exact()
-		own.out, own.noOut = history.Absent, true
+		done.setOutput(history.Absent)
 	}
 }

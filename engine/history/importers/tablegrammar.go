@@ -54,8 +54,9 @@ func statementWords(text string) []string {
 	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return strings.ContainsRune(" \t_-;", r) })
 }
 
-// statementName returns the name of a statement as a client wrote it, or "" if the grammar does not have it.
-func statementName(text string) string {
+// StatementName returns the name under which the reader of tables knows a statement, such as read for SELECT FOR
+// UPDATE. It returns "" if the grammar does not have it.
+func StatementName(text string) string {
 	words := strings.Join(statementWords(text), " ")
 	for i, pattern := range statementPatterns() {
 		if pattern.MatchString(words) {
@@ -64,10 +65,6 @@ func statementName(text string) string {
 	}
 	return ""
 }
-
-// StatementName returns the name under which the reader of tables knows a statement, such as read for SELECT FOR
-// UPDATE. It returns "" if the text is no such statement.
-func StatementName(text string) string { return statementName(text) }
 
 // firstWord returns the verb of a statement, in lower case.
 func firstWord(text string) string {
@@ -278,7 +275,7 @@ func (r *tableReader) endOfCommit(result cell) (string, error) {
 		return "commit", nil
 	}
 	// PostgreSQL answers ROLLBACK to the commit of a transaction that had an error.
-	if name := statementName(result.text); endsTransaction(name) {
+	if name := StatementName(result.text); endsTransaction(name) {
 		return name, nil
 	}
 	return "", r.fail(result, "out", "the result %s does not say that this commit succeeded; write COMMIT, ROLLBACK or "+

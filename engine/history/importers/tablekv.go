@@ -20,7 +20,7 @@ var kvOperations = map[string]string{"select": "get", "insert": "put-if-absent",
 // versioned-kv.
 func (r *tableReader) translateStatements(h *history.Raw) error {
 	var translate func(h *history.Raw, i int, verb string, op *rawOp) error
-	switch r.model {
+	switch r.opts.Model {
 	case "kv":
 		translate = r.translateForKV
 	// The variant with gaps, in which a version may grow by more than 1, has the same operations.
@@ -39,7 +39,7 @@ func (r *tableReader) translateStatements(h *history.Raw) error {
 		if _, isText := h.Out(i).Str(); h.F(i) == "delete" && !isText {
 			continue // the common case, which needs no change
 		}
-		r.rep.RowCounts = r.model == "kv"
+		r.rep.RowCounts = r.opts.Model == "kv"
 		op := h.Op(i)
 		op.Out = kind.answerOf(op.Out, op.In)
 		if kind.verb == "insert" && !kind.answered && op.Outcome == history.OK {
@@ -56,7 +56,7 @@ func (r *tableReader) translateStatements(h *history.Raw) error {
 		op.NoOut = op.NoOut && op.Out == history.Absent
 		h.Set(i, &op)
 	}
-	if r.model == "kv" {
+	if r.opts.Model == "kv" {
 		return r.checkExpectedValues(h, updates)
 	}
 	return nil
@@ -79,9 +79,9 @@ type statementKind struct {
 func (r *tableReader) statementKinds(h *history.Raw) map[string]*statementKind {
 	kinds := map[string]*statementKind{}
 	for _, f := range h.OperationNames() {
-		// Take the known statements (statementName is "" for any other) that start with select, insert, update or
+		// Take the known statements (StatementName is "" for any other) that start with select, insert, update or
 		// delete, except for a delete with a condition.
-		if verb := firstWord(f); isSQLVerb(verb) && statementName(f) != "" && f != "delete-if" {
+		if verb := firstWord(f); isSQLVerb(verb) && StatementName(f) != "" && f != "delete-if" {
 			kinds[f] = &statementKind{verb: verb}
 		}
 	}

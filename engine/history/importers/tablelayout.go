@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -35,72 +34,34 @@ func (l *layout) assignLayout(name, value string) bool {
 // enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
 // passes over.
 func (r *jsonRows) enter(path []string) (others []string, err error) {
+	r.skipsValues = true
+	defer func() { r.skipsValues = false }()
 	for _, wanted := range path {
 		start := r.at
-		fields, err := r.fieldSpans()
+		if r.next() != '{' {
+			return nil, r.src.errorAt(r.at, "expected a JSON object, because the mapping has rows=")
+		}
+		fields, err := r.object()
 		if err != nil {
 			return nil, err
 		}
 		if r.next() != 0 {
 			return nil, r.src.errorAt(r.at, "unexpected text after the object that has the rows")
 		}
-		at := slices.IndexFunc(fields, func(f fieldSpan) bool { return f.name == wanted })
-		names := algo.Map(fields, func(f fieldSpan) string { return f.name })
+		names := algo.Map(fields, func(f entry) string { return f.key })
+		at := slices.Index(names, wanted)
 		if at < 0 {
 			return nil, r.src.errorAt(start, "there is no field %q for rows=%s", wanted,
 				likely(wanted, names, "the fields are "))
 		}
-		r.at = fields[at].from
-		r.end = fields[at].to
+		r.at = fields[at].at
+		r.end = r.at + len(fields[at].src)
 		others = append(others, slices.Delete(names, at, at+1)...)
 	}
 	if r.next() != '[' {
 		return nil, r.src.errorAt(r.at, "expected a list, because the mapping has rows=%s", strings.Join(path, "."))
 	}
 	return others, nil
-}
-
-// fieldSpan is the name of a field, and the offsets between which its value stands.
-type fieldSpan struct {
-	name     string
-	from, to int
-}
-
-// fieldSpans passes the object at the current place, without parsing its values.
-func (r *jsonRows) fieldSpans() (fields []fieldSpan, err error) {
-	start := r.at
-	if r.next() != '{' {
-		return nil, r.src.errorAt(r.at, "expected a JSON object, because the mapping has rows=")
-	}
-	r.at++
-	for r.next() != '}' {
-		if fields != nil {
-			if r.next() != ',' {
-				return nil, r.unclosed(start, "expected ',' or '}'")
-			}
-			r.at++
-		}
-		if r.next() != '"' {
-			return nil, r.unclosed(start, "expected a quoted field name")
-		}
-		name, _, err := nextJSON(r, history.ParseValue)
-		if err != nil {
-			return nil, err
-		}
-		if r.next() != ':' {
-			return nil, r.unclosed(start, "expected ':'")
-		}
-		r.at++
-		r.skip()
-		field := fieldSpan{name: fName(name), from: r.at, to: r.extent()}
-		if slices.ContainsFunc(fields, func(other fieldSpan) bool { return other.name == field.name }) {
-			return nil, r.src.errorAt(r.at, "duplicate field %q", field.name)
-		}
-		fields = append(fields, field)
-		r.at = field.to
-	}
-	r.at++
-	return fields, nil
 }
 
 // warnOfFieldsBesideRows names the fields of the object around the rows, since nothing reads them.

@@ -100,10 +100,7 @@ func (r *tableReader) visitSteps(row *tableRow, visit func(*tableRow) error) err
 		return r.fail(list, "steps", "expected a JSON list of objects, with f= or statement= naming one of their "+
 			"fields")
 	}
-	control := func(statement string) history.Value {
-		v, _ := history.Object(history.Member{Key: history.String(verb[0].parts[1]), Value: history.String(statement)})
-		return v
-	}
+	control := func(statement string) history.Value { return object(verb[0].parts[1], history.String(statement)) }
 	var statuses []string
 	for role, columns := range r.m.columns {
 		for _, c := range columns {

@@ -123,7 +123,7 @@ func (r *tableReader) resolution() int64 {
 
 // warnOfCoarseTimes says that a pass leaves the order of nearby calls unchecked.
 func (r *tableReader) warnOfCoarseTimes() {
-	if r.exactTimes || r.rep.CoarseTimes != "" {
+	if r.opts.ExactTimes || r.rep.CoarseTimes != "" {
 		return
 	}
 	r.rep.warn("times such as %s have a resolution of only %v, so the order of calls within about that time is not "+
@@ -134,8 +134,8 @@ func (r *tableReader) warnOfCoarseTimes() {
 
 // findResolution sets Report.Resolution if the rows have a timestamp and a latency, and the timestamps are too coarse
 // for the latencies.
-func (r *tableReader) findResolution(o *Options) {
-	if r.m.columns["took"] == nil || r.m.noClock || r.exactTimes {
+func (r *tableReader) findResolution() {
+	if r.m.columns["took"] == nil || r.m.noClock || r.opts.ExactTimes {
 		return
 	}
 	h := r.x.h
@@ -155,7 +155,7 @@ func (r *tableReader) findResolution(o *Options) {
 	if !mostAreShorter && !hasFinerLatencies {
 		return
 	}
-	if o.ClockErrorIsTotal {
+	if r.opts.ClockErrorIsTotal {
 		if r.clockError < resolution {
 			return
 		}
@@ -179,7 +179,7 @@ func (r *tableReader) sequences() (sequences [][]int32) {
 	for i := range r.x.h.Len() {
 		who := owner{process: r.x.h.Process(i)}
 		isNamed := r.x.names[who.process] != history.Absent
-		if r.txns != nil && (!isNamed || r.async) {
+		if r.txns != nil && (!isNamed || r.opts.Async) {
 			who.txn = r.txns.rows[i].id
 		}
 		if !isNamed && who.txn == history.Absent {
@@ -219,7 +219,7 @@ func (r *tableReader) orderCoarseCalls() (isOrdered bool, err error) {
 	}
 	// Under a clock error, a clock may have stepped back, so that even different timestamps give no certain order.
 	timestampsSuffice := tiedLine == 0 && r.clockError == 0
-	isOrdered = !r.async && (rowsAreInOrder || timestampsSuffice)
+	isOrdered = !r.opts.Async && (rowsAreInOrder || timestampsSuffice)
 	if !isOrdered && r.txns == nil { // statements need some order to form transactions
 		return false, nil
 	}
@@ -295,7 +295,7 @@ func (r *tableReader) separateNearbyCalls(h *history.Raw) {
 		h.KeepOutOfSession(process)
 	}
 	const effect = "calls of one process that are within %v of each other have no session order"
-	if wereDivided && r.async {
+	if wereDivided && r.opts.Async {
 		r.rep.warn(effect, time.Duration(doubt))
 	} else if wereDivided {
 		r.rep.warnMayHide(effect+"; to check it, list them in the order in which they ran", time.Duration(doubt))

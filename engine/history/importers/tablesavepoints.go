@@ -27,7 +27,7 @@ func (r *tableReader) savepointName(row *tableRow) history.Value {
 	key, _ := r.get(row, "key")
 	in, _ := r.get(row, "in")
 	var words []string
-	if statementName(statement.text) != "" { // otherwise op.NAME has translated it
+	if StatementName(statement.text) != "" { // otherwise op.NAME has translated it
 		words = statementWords(statement.text)
 	}
 	for len(words) > 0 && slices.Contains(savepointKeywords, words[0]) {

@@ -21,7 +21,7 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 	if statement.Each == nil && statement.Verb != logtext.SelectRows {
 		return visit(row)
 	}
-	if !d.transactional {
+	if !d.opts.Transactional {
 		return d.fail(at, "statement", "a statement on several rows needs a model of transactions, such as rw-register")
 	}
 	steps, err := d.stepsOfRows(row, statement, at)

@@ -119,7 +119,7 @@ func (r *tableReader) findAttempts() error {
 				latest: map[history.Value]*attempt{},
 				named:  r.x.names[h.Process(int(i))] != history.Absent,
 				// With autocommit, a transaction can only start with a begin.
-				usesBegin:           r.m.choices["autocommit"] == "on" || r.model == streamModel,
+				usesBegin:           r.m.choices["autocommit"] == "on" || r.opts.Model == streamModel,
 				commitsWithoutBegin: r.m.choices["autocommit"] == "off",
 			}
 		}

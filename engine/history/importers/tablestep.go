@@ -115,9 +115,9 @@ func (r *tableReader) stepsOfWrite(s loggedStatement) ([]rowStep, error) {
 	}
 	switch s.f {
 	case "insert":
-		if step := accumulatingSteps[r.model]; step != "" {
+		if step := accumulatingSteps[r.opts.Model]; step != "" {
 			return nil, r.fail(s.at, "f", "the model %s has no insert; if it gives a new row its first amount or "+
-				"element, add op.insert=%s", r.model, step)
+				"element, add op.insert=%s", r.opts.Model, step)
 		}
 		// A create step is a write that cannot overwrite an existing row.
 		return []rowStep{writeStep("create", s.key, s.value)}, nil

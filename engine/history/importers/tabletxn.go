@@ -16,7 +16,7 @@ import (
 
 // joinStatements checks the rows, and replaces r.x by a history with one operation for each attempt.
 func (r *tableReader) joinStatements() error {
-	if r.model == streamModel {
+	if r.opts.Model == streamModel {
 		return r.joinStreamRows()
 	}
 	// Refuse keys that are really ranges, keys in two spellings, and selects whose results have another form than
@@ -65,10 +65,8 @@ func (r *tableReader) warnOfMissingCommits() {
 		if r.txns.hasCommit || !a.begun || a.end != "" || r.txns.outcomeOf(h, a) != history.OK {
 			continue
 		}
-		r.rep.warnMayHide("the log has no commit, so the transaction that begins on line %d and all others without a "+
+		r.rep.warnEitherWay("the log has no commit, so the transaction that begins on line %d and all others without a "+
 			"rollback count as committed; log the commits to check that", h.Origins[a.rows[0]].Line)
-		// The same warning also tells of a possible false positive.
-		r.rep.MayAccuse = append(r.rep.MayAccuse, r.rep.MayHide[len(r.rep.MayHide)-1])
 		return
 	}
 }

@@ -110,8 +110,8 @@ func (r *tableReader) spellsNotFound(c cell) bool {
 		return false
 	}
 	// These models take such a word as the result of a read. Constants such as ENOENT and ErrNoKey suggest one of them.
-	return !strings.HasPrefix(r.model, "versioned-kv") && !strings.HasPrefix(r.model, "namespace") &&
-		(r.model != "" || c.text[0] != 'E')
+	return !strings.HasPrefix(r.opts.Model, "versioned-kv") && !strings.HasPrefix(r.opts.Model, "namespace") &&
+		(r.opts.Model != "" || c.text[0] != 'E')
 }
 
 // checkNulls refuses an answer that may be a text or a null where nobody wrote

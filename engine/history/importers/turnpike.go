@@ -24,16 +24,10 @@ func readTurnpike(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		mapping, model, names = turnpikeQueue, "queue", []string{"enq", "deq"}
 	}
 	h, err := readMapped(src, mapping, o, rep)
-	if err != nil || h.Len() == 0 {
-		return h, err
+	if err == nil && h.Len() > 0 && hasOnly(h, names...) { // otherwise only the user knows the model
+		h.Header.Model = model
 	}
-	for i := range h.Len() {
-		if !slices.Contains(names, h.Op(i).F) {
-			return h, nil // of a model that only the user knows
-		}
-	}
-	h.Header.Model = model
-	return h, nil
+	return h, err
 }
 
 // turnpikeEvents reads turnpike's tables of events, in the order of the rows:

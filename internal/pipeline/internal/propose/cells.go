@@ -12,6 +12,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
+	"pinyon/internal/reading"
 )
 
 // table is a sample, and the guesses that have been made about it so far.
@@ -19,7 +20,7 @@ type table struct {
 	sample      *importers.Sample
 	given       Given
 	stated      stated
-	beside      []logtext.Part // see Log
+	beside      []reading.Part // see Log
 	answers     []int          // to the first calls of choose
 	wholeValues bool           // an object is one value, even if a single field of it is read back
 
@@ -77,7 +78,7 @@ func newTable(l *Log, given Given, answers []int) *table {
 	sample := l.sample
 	t := &table{
 		sample: sample, given: given, stated: l.stated, beside: l.beside, answers: answers,
-		taken: map[string]bool{}, written: map[string]bool{},
+		taken: map[string]bool{}, written: map[string]bool{}, zeroStatuses: map[string]signal{},
 	}
 	if column, verb := findSteps(sample, l.stated); column != "" {
 		sample = splitSteps(sample, column, verb)
@@ -105,7 +106,7 @@ func (r *row) add(path string, v history.Value) []string {
 	return []string{path}
 }
 
-func (r *row) addParts(path string, parts []logtext.Part) (leaves []string) {
+func (r *row) addParts(path string, parts []reading.Part) (leaves []string) {
 	for _, part := range parts {
 		if _, isRepeated := r.cells[path+"."+part.Name]; isRepeated {
 			part.Name += " (again)" // no path leads to it, so it can only stay unexplained
@@ -119,7 +120,7 @@ func (r *row) addParts(path string, parts []logtext.Part) (leaves []string) {
 var printedObject = lazyregexp.New(`^(\{.*[:=].*\}$|[\w.-]+=[^=]|\w+[({\[]\w+=.*[)}\]]$)`)
 
 // fieldsOf returns the fields of an object, or of a text that is a printed object.
-func fieldsOf(v history.Value) []logtext.Part {
+func fieldsOf(v history.Value) []reading.Part {
 	if text, _ := v.Str(); v.Kind() == history.KindObject || v.Kind() == history.KindMap ||
 		printedObject().MatchString(text) {
 		return logtext.Parts(v)
@@ -242,14 +243,9 @@ func texts(rows []*row, column string) (list []string) {
 	return list
 }
 
-// where returns the elements of a list that fit.
-func where[T any](list []T, fits func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(element T) bool { return !fits(element) })
-}
-
 // filling returns the rows that have something in a column.
 func filling(rows []*row, column string) []*row {
-	return where(rows, func(r *row) bool { return r.has(column) })
+	return algo.Filter(rows, func(r *row) bool { return r.has(column) })
 }
 
 // isFull reports whether every row has something in a column.
@@ -260,20 +256,12 @@ func isFull(rows []*row, column string) bool { return len(filling(rows, column))
 func (t *table) isZeroField(op *operation, column string) bool {
 	isPrinted := func(r *row) bool { return r.cells[column] != history.Absent }
 	isZero := func(r *row) bool { return r.text(column) == "0" || strings.EqualFold(r.text(column), "false") }
-	return len(op.rows) < len(t.rows) && all(t.rows, isPrinted) && all(op.rows, isZero)
-}
-
-// all reports whether every element of a list fits.
-func all[T any](list []T, fits func(T) bool) bool {
-	return !slices.ContainsFunc(list, func(element T) bool { return !fits(element) })
+	return len(op.rows) < len(t.rows) && algo.All(t.rows, isPrinted) && algo.All(op.rows, isZero)
 }
 
 // overlap counts the texts of a that b also has.
 func overlap(a, b []string) int {
-	inB := map[string]bool{}
-	for _, text := range b {
-		inB[text] = true
-	}
+	inB := algo.Set(b)
 	return algo.Count(a, func(text string) bool { return inB[text] })
 }
 
@@ -323,12 +311,12 @@ func (op *operation) is(verbs string) bool { return slices.Contains(strings.Fiel
 
 // checked returns the operations that are not skipped.
 func (t *table) checked() []*operation {
-	return where(t.operations, func(op *operation) bool { return !op.is("skip") })
+	return algo.Filter(t.operations, func(op *operation) bool { return !op.is("skip") })
 }
 
 // having returns the operations that have one of the verbs.
 func (t *table) having(verbs string) []*operation {
-	return where(t.operations, func(op *operation) bool { return op.is(verbs) })
+	return algo.Filter(t.operations, func(op *operation) bool { return op.is(verbs) })
 }
 
 // has reports whether some operation has one of the verbs.
@@ -337,7 +325,7 @@ func (t *table) has(verbs string) bool { return len(t.having(verbs)) > 0 }
 // rowsOf returns the rows of the operations that have one of the verbs, in the order of the table.
 func (t *table) rowsOf(verbs string) []*row {
 	operations := t.having(verbs)
-	return where(t.rows, func(r *row) bool { return slices.Contains(operations, r.op) })
+	return algo.Filter(t.rows, func(r *row) bool { return slices.Contains(operations, r.op) })
 }
 
 // mentions reports whether the name of some column or operation, or a cell of the first rows, has one of the words.

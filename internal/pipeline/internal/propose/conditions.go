@@ -2,7 +2,11 @@ package propose
 
 // This file finds the conditions of writes, and the versions to which they refer.
 
-import "strings"
+import (
+	"strings"
+
+	"pinyon/internal/algo"
+)
 
 const (
 	versionWords = "etag version ver revision rev generation gen cas index seq seqno token rv unique timestamp ts " +
@@ -24,7 +28,7 @@ func (t *table) findConditions() error {
 		}
 		needsOne := op.is("cas compare-and-delete")
 		// In replace(key, a, b) and remove(key, a), the condition is the argument after the key.
-		positions := where(t.free(op), func(c string) bool { return isPositional(c) && !isResult(c) })
+		positions := algo.Filter(t.free(op), func(c string) bool { return isPositional(c) && !isResult(c) })
 		hasExtraArgument := op.is("cas replace") && len(positions) == 2 ||
 			op.is("compare-and-delete delete") && len(positions) == 1
 		isCondition := func(c string) bool { return under(c, conditionWords) }

@@ -25,7 +25,7 @@ const inputWords = "in input arg args argument arguments params parameters " + a
 func (t *table) findCustomValues(op *operation) {
 	// A column of nothing but words such as OK and timeout is a status, even if it is called result.
 	isOutput := func(c string) bool {
-		return named(c, resultWords) && !t.taken[c] && !all(texts(t.rows, c), isOutcomeWord)
+		return named(c, resultWords) && !t.taken[c] && !algo.All(texts(t.rows, c), isOutcomeWord)
 	}
 	isInput := func(c string) bool { return named(c, inputWords) && op.sends(c) }
 	op.set("out", t.pick(t.wholeCells(op), wanted{name: "out." + op.name, orElse: isOutput}))
@@ -62,7 +62,7 @@ func (t *table) declarationOf(op *operation) (doc models.OpDoc, ok bool) {
 func (t *table) findEmptyOutputs() error {
 	operations := t.having(customVerb)
 	column := cmp.Or(algo.Map(operations, func(op *operation) string { return op.column("out") })...)
-	for _, op := range where(operations, func(op *operation) bool { return op.column("out") == "" }) {
+	for _, op := range algo.Filter(operations, func(op *operation) bool { return op.column("out") == "" }) {
 		doc, isDeclared := t.declarationOf(op)
 		question := fmt.Sprintf("Did %s return null, or does it have no result?", op.name)
 		switch {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 )
 
 // file is one of the files of a log.
@@ -48,7 +49,7 @@ func (l *Log) append(more *Log) {
 	for _, line := range added.lines {
 		sample.Lines = append(sample.Lines, added.offset+line)
 	}
-	sample.Columns = append(sample.Columns, where(more.sample.Columns, not(l.Has))...)
+	sample.Columns = append(sample.Columns, algo.Filter(more.sample.Columns, not(l.Has))...)
 	sample.Rows = append(sample.Rows, more.sample.Rows...)
 	sample.Total += more.sample.Total
 }

@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/logtext"
+	"pinyon/internal/algo"
+	"pinyon/internal/reading"
 )
 
 // besidePrefix starts the name under which table.taken has a field beside the rows.
@@ -54,10 +55,10 @@ func (t *table) chooseInitialValue() error {
 
 // takeInitialValue proposes the value of a field beside the rows, if it is one value for all keys or an object with a
 // value for each. Otherwise it asks for --init.
-func (t *table) takeInitialValue(field logtext.Part) error {
+func (t *table) takeInitialValue(field reading.Part) error {
 	isEmpty := !(&row{cells: map[string]history.Value{"": field.Value}}).has("")
 	namesKey := func(r *row) bool { return field.Value.Get(r.in("key")) != history.Absent }
-	isUnderstood := !logtext.IsContainer(field.Value) || slices.ContainsFunc(t.rows, namesKey)
+	isUnderstood := !reading.IsCompound(field.Value) || slices.ContainsFunc(t.rows, namesKey)
 	if !isEmpty && (!isUnderstood || t.family != keyValues && t.family != transactions) {
 		return fmt.Errorf("it cannot tell how %s describes the initial value; give that as JSON with --init VALUE, as "+
 			"`pinyon models %s` describes", field.Name, t.out.Model)
@@ -84,7 +85,7 @@ func (t *table) readOfDefault() *row {
 
 // firstUseOfData returns a row that is the first of its key, and that may have found data there.
 func (t *table) firstUseOfData() *row {
-	rows := where(t.rows, func(r *row) bool {
+	rows := algo.Filter(t.rows, func(r *row) bool {
 		return !r.op.is("skip") && !t.isControl(r.op) && r.meaning != "fail" && r.meaning != "info"
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })

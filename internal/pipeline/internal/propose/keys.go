@@ -33,7 +33,7 @@ const (
 
 // findKeys finds the key of each operation, by the names of the columns or else by the position of an argument.
 func (t *table) findKeys() error {
-	operations := where(t.checked(), func(op *operation) bool { return !t.isControl(op) && !op.is("list") })
+	operations := algo.Filter(t.checked(), func(op *operation) bool { return !t.isControl(op) && !op.is("list") })
 	if t.isSQL || t.family == directories || len(operations) == 0 {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (t *table) findKeys() error {
 	if !model.stated["key"] {
 		model.set("key", t.keyOf(model, operations)...)
 	}
-	for _, op := range where(operations, func(op *operation) bool { return op.column("key") == "" }) {
+	for _, op := range algo.Filter(operations, func(op *operation) bool { return op.column("key") == "" }) {
 		key := algo.Map(model.columns["key"], func(column string) string { return t.counterpart(op, model, column) })
 		switch at := slices.Index(key, ""); {
 		case at < 0:
@@ -68,16 +68,16 @@ func (t *table) isControl(op *operation) bool { return t.family == transactions 
 
 // keyOf returns the columns that make up the key of op, which is one of the operations that need a key.
 func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
-	candidates := where(t.free(op), not(isOfElements))
+	candidates := algo.Filter(t.free(op), not(isOfElements))
 	if t.family != streams { // where the store may choose the partition
-		candidates = where(candidates, op.sends)
+		candidates = algo.Filter(candidates, op.sends)
 	}
-	candidates = where(candidates, not(t.isKeyOfRequest))
+	candidates = algo.Filter(candidates, not(t.isKeyOfRequest))
 	main := t.mainKeyOf(candidates, operations)
 	isPath := func(text string) bool { return strings.HasPrefix(text, "/") } // unlike a URL, it names no server
 	isCertain := t.family != keyValues && t.family != locks && t.family != custom || isPositional(main) ||
 		named(main, objectWords) || under(main, "key") || len(texts(t.rows, main)) == 1 ||
-		all(texts(op.rows, main), isPath)
+		algo.All(texts(op.rows, main), isPath)
 	// This question comes first, since the answers to the others would have main in them.
 	if mayBeOtherKey(main) && len(texts(t.rows, main)) > 1 && !t.taken[main] &&
 		!t.isInKey(main, "Is %s the key?", true /* isLikely */, []string{main}) {
@@ -88,7 +88,7 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		// If nothing else is the key, it may be a column that would be left out as harmless, such as an address.
 		mayBeOnlyKey := main == "" && t.family == keyValues && isFull(t.rows, column) && count < len(t.rows) &&
 			under(column, noiseWords) && !under(column, processWords)
-		whole := where(slices.Concat(key, []string{column, main}), func(c string) bool { return c != "" })
+		whole := algo.Filter(slices.Concat(key, []string{column, main}), func(c string) bool { return c != "" })
 		isPart := false
 		switch {
 		case column == main, count < 2, isPositional(column):
@@ -117,14 +117,14 @@ func mayBeOtherKey(column string) bool {
 	isOfObject := func(word string) bool {
 		return isNumber(word) || named(word, keyWords+" "+containerWords+" "+keyKindWords)
 	}
-	return named(column, "key") && !all(logtext.Words(ownName(column)), isOfObject)
+	return named(column, "key") && !algo.All(logtext.Words(ownName(column)), isOfObject)
 }
 
 // mainKeyOf returns the one of the candidates that names the object, or "". operations are those that need a key.
 func (t *table) mainKeyOf(candidates []string, operations []*operation) string {
 	// The first argument is the key, unless some operation has no arguments.
 	first := slices.IndexFunc(candidates, func(c string) bool { return isPositional(c) && t.isArgument(c) })
-	allHaveArguments := all(operations, func(op *operation) bool {
+	allHaveArguments := algo.All(operations, func(op *operation) bool {
 		return op.is("ack nack") || slices.ContainsFunc(t.free(op), t.isArgument)
 	})
 	isFirstArgument := func(c string) bool { return first >= 0 && allHaveArguments && c == candidates[first] }
@@ -176,7 +176,7 @@ func (t *table) counterpart(op, model *operation, column string) string {
 // repeatsKey reports whether a column only repeats the key in the rows of an operation.
 func repeatsKey(op *operation, column string) bool {
 	return slices.ContainsFunc(op.columns["key"], func(key string) bool {
-		return all(filling(op.rows, column), func(r *row) bool { return r.value(column) == r.value(key) }) &&
+		return algo.All(filling(op.rows, column), func(r *row) bool { return r.value(column) == r.value(key) }) &&
 			(!isNumber(op.rows[0].value(key)) || named(column, keyWords))
 	})
 }

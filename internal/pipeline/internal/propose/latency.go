@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -44,7 +45,7 @@ func (t *table) findLatency(candidates []string) string {
 	if t.isFromJMeter() && slices.Contains(candidates, jmeterLatency) {
 		return jmeterLatency
 	}
-	ofTools := where(candidates, func(c string) bool {
+	ofTools := algo.Filter(candidates, func(c string) bool {
 		_, isKnown := latenciesOfTools[ownName(c)]
 		return isKnown && !t.isWallClock(c) && c != t.stated.one("invoke")
 	})
@@ -84,7 +85,7 @@ func namesWholeCall(column string) bool {
 		units += " " + unit[1]
 	}
 	isDuration := named(column, durations) || named(column, "total") && named(column, units)
-	return isDuration && all(logtext.Words(ownName(column)), func(word string) bool {
+	return isDuration && algo.All(logtext.Words(ownName(column)), func(word string) bool {
 		return logtext.HasWord(word, durations+" "+units+" total http request req response call client")
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -141,7 +142,7 @@ func (t *table) riskOf(op *operation, column string) risk {
 	own := texts(rows, column)
 	isEverywhere := isFull(t.rows, column)
 	isConstant := len(texts(t.rows, column)) == 1
-	isFlag := all(own, func(text string) bool { return isYesOrNo(text) && !isNumber(text) })
+	isFlag := algo.All(own, func(text string) bool { return isYesOrNo(text) && !isNumber(text) })
 	holdsValues := slices.ContainsFunc(own, func(text string) bool { return t.written[text] && !isNumber(text) })
 	isAsked := t.isArgument(column) || under(column, "url at as")
 	isTime := named(column, timeWords+" modified created updated") && t.holdsTimes(column) &&
@@ -149,9 +150,9 @@ func (t *table) riskOf(op *operation, column string) risk {
 	role := statusRoleOf(column)
 	switch {
 	case t.repeatsRole(op, column), t.isUsedByOthers(op, column) && t.isZeroField(op, column),
-		all(rows, func(r *row) bool { return r.meaning == "fail" }),
+		algo.All(rows, func(r *row) bool { return r.meaning == "fail" }),
 		isConstant && saysFirstTry(column, rows[0].text(column)),
-		named(column, retryWords) && all(rows, t.hasRequestID):
+		named(column, retryWords) && algo.All(rows, t.hasRequestID):
 		return harmless
 	case named(column, optionWords) && !named(column, "id"):
 		return mayExcuse
@@ -184,9 +185,9 @@ func isYesOrNo(text string) bool {
 func (t *table) repeatsRole(op *operation, column string) bool {
 	rows := filling(op.rows, column)
 	// Small numbers agree by chance too often.
-	isTelling := !all(texts(rows, column), isYesOrNo) || named(column, keyWords+" "+valueWords)
+	isTelling := !algo.All(texts(rows, column), isYesOrNo) || named(column, keyWords+" "+valueWords)
 	repeats := func(other string) bool {
-		return isTelling && all(rows, func(r *row) bool { return r.value(column) == r.value(other) })
+		return isTelling && algo.All(rows, func(r *row) bool { return r.value(column) == r.value(other) })
 	}
 	for _, columns := range op.columns {
 		if slices.ContainsFunc(columns, repeats) {
@@ -196,7 +197,7 @@ func (t *table) repeatsRole(op *operation, column string) bool {
 	namesKey := func(r *row) bool { return strings.HasSuffix(r.text(column), "/"+strings.TrimPrefix(r.in("key"), "/")) }
 	namesVerb := func(r *row) bool { return t.family.verbOf(r.text(column)) == op.verb }
 	ofRequest, isOfAnswer := strings.CutPrefix(column, answerPrefix)
-	return repeats(t.f) || isOfAnswer && repeats(ofRequest) || all(rows, namesKey) || all(rows, namesVerb)
+	return repeats(t.f) || isOfAnswer && repeats(ofRequest) || algo.All(rows, namesKey) || algo.All(rows, namesVerb)
 }
 
 // isLabel reports whether a column names the request or the message of its row, or numbers all rows.

@@ -11,8 +11,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
-	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
+	"pinyon/internal/reading"
 )
 
 // Log is a sample of a table, and what the user's mapping says about it.
@@ -21,7 +21,7 @@ type Log struct {
 	stated stated
 	files  []file
 	// beside has the other fields of the JSON object that holds the rows.
-	beside []logtext.Part
+	beside []reading.Part
 	// question is what the user must say or do before there are any rows.
 	question error
 }
@@ -68,7 +68,7 @@ func (l *Log) readAgain(path string, o importers.Options) error {
 func (l *Log) findListOfRows() error {
 	object := &row{cells: map[string]history.Value{}}
 	for _, column := range l.sample.Columns {
-		l.beside = append(l.beside, logtext.Part{Name: column, Value: l.sample.Rows[0][column]})
+		l.beside = append(l.beside, reading.Part{Name: column, Value: l.sample.Rows[0][column]})
 		object.leaves = append(object.leaves, object.add(column, l.sample.Rows[0][column])...)
 	}
 	var lists, otherLists []string // of objects, and of anything else

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -136,7 +137,7 @@ func (t *table) chooseLock() error {
 // reenters reports whether some client acquired a lock twice without a release between.
 func (t *table) reenters() bool {
 	holds := map[string]bool{}
-	for _, r := range where(t.rows, func(r *row) bool { return r.op.is("release") || r.meaning == "accepted" }) {
+	for _, r := range algo.Filter(t.rows, func(r *row) bool { return r.op.is("release") || r.meaning == "accepted" }) {
 		holder := r.in("key") + "\n" + r.in("process")
 		if r.op.is("acquire") && holds[holder] {
 			return true
@@ -148,7 +149,8 @@ func (t *table) reenters() bool {
 
 // findTimeToLive returns the readings of the one time to live that all leases have, or nil if the log has none.
 func (t *table) findTimeToLive() (lengths []string, err error) {
-	for _, op := range where(t.having("acquire renew"), func(op *operation) bool { return op.column("in") == "" }) {
+	lacksInput := func(op *operation) bool { return op.column("in") == "" }
+	for _, op := range algo.Filter(t.having("acquire renew"), lacksInput) {
 		column := t.pick(t.free(op), wanted{
 			name: "in." + op.name, words: ttlWords,
 			must: func(c string) bool { return !named(c, "id") && t.holdsTimes(c) },

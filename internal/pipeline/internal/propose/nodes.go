@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -24,12 +25,12 @@ func (t *table) findNode() error {
 	}
 	// In a log without clients, each node may also stand for the one client that uses it.
 	isAvailable := func(column string) bool {
-		return all(t.checked(), func(op *operation) bool {
+		return algo.All(t.checked(), func(op *operation) bool {
 			return len(filling(op.rows, column)) == 0 || op.column("process") == column ||
 				slices.Contains(t.free(op), column) && t.riskOf(op, column) == harmless
 		})
 	}
-	candidates := where(where(columnsOf(t.rows), namesNode), isAvailable)
+	candidates := algo.Filter(algo.Filter(columnsOf(t.rows), namesNode), isAvailable)
 	column := t.pick(candidates, wanted{name: "node", words: nodeWords, prefer: []test{not(isOfResponse)}})
 	if column != "" {
 		t.take("node", column)
@@ -42,5 +43,5 @@ func (t *table) findNode() error {
 func namesNode(column string) bool {
 	allowed := strings.Fields(nodeWords + " " + nodeNameWords)
 	return named(column, nodeWords) && !under(column, "client source src") &&
-		all(logtext.Words(ownName(column)), func(word string) bool { return slices.Contains(allowed, word) })
+		algo.All(logtext.Words(ownName(column)), func(word string) bool { return slices.Contains(allowed, word) })
 }

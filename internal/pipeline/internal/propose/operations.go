@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -23,7 +24,7 @@ const operationWords = "f fn func function op operation method command cmd actio
 
 // namesOperations reports whether most cells of a column start with the name of an operation.
 func (t *table) namesOperations(column string) bool {
-	return 2*len(where(t.rows, func(r *row) bool {
+	return 2*len(algo.Filter(t.rows, func(r *row) bool {
 		parts := logtext.Parts(r.cells[column])
 		return len(parts) > 0 && isOperation(textOf(parts[0].Value)) || isOperation(r.text(column))
 	})) >= len(t.rows)
@@ -35,7 +36,7 @@ func (t *table) findOperationColumn() error {
 	isLabel := func(c string) bool { return strings.ContainsAny(t.rows[0].text(c), "0123456789") } // such as write-1
 	t.f = cmp.Or(t.stated.columns("statement")...)
 	if t.f == "" {
-		t.f = t.pick(where(t.freeInAll(), not(t.stated.hasRole)), wanted{
+		t.f = t.pick(algo.Filter(t.freeInAll(), not(t.stated.hasRole)), wanted{
 			name:   "f",
 			orElse: func(c string) bool { return isNamed(c) || t.namesOperations(c) },
 			must:   func(c string) bool { return isFull(t.rows, c) && !isResult(c) },
@@ -147,7 +148,7 @@ func (t *table) groupRows() error {
 				return slices.ContainsFunc(op.rows, func(r *row) bool { return r.isList(c) })
 			}})
 		}
-		returnsList := func(r *row) bool { return slices.ContainsFunc(where(r.leaves, not(t.isArgument)), r.isList) }
+		returnsList := func(r *row) bool { return slices.ContainsFunc(algo.Filter(r.leaves, not(t.isArgument)), r.isList) }
 		if op.is("get") && t.has("increment put-if-absent append") && !t.has("put") && !t.isSQL &&
 			t.family == keyValues && slices.ContainsFunc(op.rows, returnsList) && !t.stated.has("out."+op.name) {
 			return fmt.Errorf("%s returns lists. If they are the elements of a set, add --model set. For a list "+
@@ -227,9 +228,9 @@ func (t *table) chooseFamily() error {
 	leastMisfit := math.MaxInt
 	for i := range families {
 		f := family(i)
-		left := where(t.operations, func(op *operation) bool { return t.verbIn(f, op) == "" })
+		left := algo.Filter(t.operations, func(op *operation) bool { return t.verbIn(f, op) == "" })
 		// A name that the user has given counts for more than all the others.
-		renamed := where(left, func(op *operation) bool { return t.stated.has("op." + op.name) })
+		renamed := algo.Filter(left, func(op *operation) bool { return t.stated.has("op." + op.name) })
 		misfit := len(left) + len(t.operations)*len(renamed)
 		if f.isNamedBy(t.given.Model) || f == custom && t.given.Custom != nil && !t.isSQL {
 			misfit = -1
@@ -303,7 +304,7 @@ func (t *table) askForVerbs(unknown []*operation) error {
 	question := fmt.Sprintf("no model has the operation %s on line %v together with the others; say what it is with "+
 		"%s in --map, where a NAME is an operation of one of `pinyon models`, such as get, put, cas or dequeue. To "+
 		"leave it out, add %s", first.name, first.rows[0].line, renaming(unknown), inMap("skip", first.name))
-	others := where(t.checked(), func(op *operation) bool { return !slices.Contains(unknown, op) })
+	others := algo.Filter(t.checked(), func(op *operation) bool { return !slices.Contains(unknown, op) })
 	if len(others) > 0 {
 		question += ". If that is not enough, also rename the others: " + renaming(others) + " in --map"
 	}
@@ -318,7 +319,7 @@ func (t *table) openCells(op *operation) {
 	returnsMany := op.is("list readdir members dequeue poll")
 	for opened := true; opened; {
 		opened = false
-		for _, column := range where(t.free(op), not(isOfElements)) {
+		for _, column := range algo.Filter(t.free(op), not(isOfElements)) {
 			hasWords := slices.ContainsFunc(op.rows, func(r *row) bool { return hasWords(r, column) })
 			for _, r := range filling(op.rows, column) {
 				switch {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -16,8 +17,8 @@ func (t *table) optionsOf(op *operation) []string {
 	if stated := t.stated.columns("f." + op.name); stated != nil || op.is("skip") {
 		return stated
 	}
-	return where(t.free(op), func(column string) bool {
-		return !isResult(column) && all(filling(op.rows, column), func(r *row) bool {
+	return algo.Filter(t.free(op), func(column string) bool {
+		return !isResult(column) && algo.All(filling(op.rows, column), func(r *row) bool {
 			verb := t.family.verbOf(op.name + logtext.Variant(column, r.cells[column]))
 			return verb != op.verb && (verb == "put-if-absent" || verb == "replace") &&
 				history.WordOfText(r.text(column)) != history.WordNo
@@ -32,7 +33,7 @@ func (t *table) variantsOf(op *operation) ([]*operation, error) {
 		return []*operation{op}, nil
 	}
 	for _, r := range op.rows {
-		for _, column := range where(options, r.shows) {
+		for _, column := range algo.Filter(options, r.shows) {
 			r.name += logtext.Variant(column, r.cells[column])
 		}
 	}

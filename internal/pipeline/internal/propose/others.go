@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -48,7 +49,7 @@ func (t *table) findOtherRoles() error {
 	for _, other := range otherRoles {
 		// Receipts are needed only if some acknowledgment does not name its element.
 		namesElement := func(op *operation) bool { return op.column("in") != "" }
-		if other.role == "receipt" && all(t.having("ack nack"), namesElement) {
+		if other.role == "receipt" && algo.All(t.having("ack nack"), namesElement) {
 			continue
 		}
 		for _, op := range t.having(other.verbs) {
@@ -71,7 +72,7 @@ func (t *table) findOtherRoles() error {
 				}
 				columns = append(columns, column)
 			}
-			op.set(other.role, where(columns, func(c string) bool { return c != "" })...)
+			op.set(other.role, algo.Filter(columns, func(c string) bool { return c != "" })...)
 		}
 	}
 	hasLongKey := func(op *operation) bool { return len(op.columns["key"]) > 1 }

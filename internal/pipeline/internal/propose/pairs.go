@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -42,7 +43,7 @@ func (t *table) findDirection() (column, call string) {
 		return column, cmp.Or(t.stated.one("start"), t.rows[0].text(column))
 	}
 	for _, column := range t.freeInAll() {
-		calls := where(t.rows, func(r *row) bool { return isCall(r.text(column)) })
+		calls := algo.Filter(t.rows, func(r *row) bool { return isCall(r.text(column)) })
 		if !isFull(t.rows, column) || 2*len(calls) < len(t.rows) || len(calls) == len(t.rows) ||
 			len(texts(calls, column)) > 1 {
 			continue
@@ -54,7 +55,7 @@ func (t *table) findDirection() (column, call string) {
 		endsCall := func(r *row) bool { return isCall(r.text(column)) || logtext.HasWord(r.text(column), answerWords) }
 		isType := named(column, "type event phase kind stage dir direction ev evt msg message state")
 		if isType && queues.verbOf(t.rows[len(t.rows)-1].text(column)) != "dequeue" ||
-			hasOperations && (isType && len(texts(t.rows, column)) == 2 || all(t.rows, endsCall)) {
+			hasOperations && (isType && len(texts(t.rows, column)) == 2 || algo.All(t.rows, endsCall)) {
 			return column, calls[0].text(column)
 		}
 	}
@@ -68,7 +69,7 @@ func (t *table) pairRows() error {
 		return nil
 	}
 	isRequest := func(r *row) bool { return r.text(direction) == call }
-	requests := where(t.rows, isRequest)
+	requests := algo.Filter(t.rows, isRequest)
 	id := t.stated.columns("pair")
 	if id == nil {
 		id = t.findPairing(direction, isRequest)
@@ -97,7 +98,7 @@ func (t *table) pairRows() error {
 		return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 ||
 			isOnlyType && !looksLikeError(text)
 	}
-	t.taken[answerPrefix+direction] = all(texts(requests, answerPrefix+direction), isPlain)
+	t.taken[answerPrefix+direction] = algo.All(texts(requests, answerPrefix+direction), isPlain)
 	for _, text := range texts(requests, answerPrefix+direction) {
 		if isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess {
 			t.plainResponses = append(t.plainResponses, text)
@@ -133,7 +134,7 @@ func (r *row) pairName(id []string) string { return r.line.path + phrase.Join(id
 // findPairing returns the columns by which every response follows exactly one open request, or nil. These are an id, an
 // id that is unique only within its client, or the client alone.
 func (t *table) findPairing(direction string, isRequest func(*row) bool) []string {
-	candidates := where(t.freeInAll(), func(c string) bool { return c != direction && isFull(t.rows, c) })
+	candidates := algo.Filter(t.freeInAll(), func(c string) bool { return c != direction && isFull(t.rows, c) })
 	process := t.pick(candidates, wanted{name: "process", words: processWords})
 	pairs := func(id ...string) bool { return id[0] != "" && t.pairsBy(isRequest, id) != nil }
 	id := t.pick(candidates, wanted{

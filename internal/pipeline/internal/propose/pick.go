@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -33,11 +34,11 @@ func (t *table) pick(candidates []string, w wanted) string {
 	if stated := t.stated.columns(w.name); stated != nil {
 		return stated[len(stated)-1]
 	}
-	candidates = where(candidates, func(c string) bool {
+	candidates = algo.Filter(candidates, func(c string) bool {
 		return (named(c, w.words) || w.orElse != nil && w.orElse(c)) && (w.must == nil || w.must(c))
 	})
 	narrow := func(isBetter test) {
-		if better := where(candidates, isBetter); len(better) > 0 {
+		if better := algo.Filter(candidates, isBetter); len(better) > 0 {
 			candidates = better
 		}
 	}
@@ -136,7 +137,9 @@ func (op *operation) hasOneOf(others []string) test {
 }
 
 // hasIntegers reports whether all filled cells of a column are integers in the rows of an operation.
-func (op *operation) hasIntegers(column string) bool { return all(texts(op.rows, column), isNumber) }
+func (op *operation) hasIntegers(column string) bool {
+	return algo.All(texts(op.rows, column), isNumber)
+}
 
 // not returns the opposite of a test.
 func not(is test) test { return func(column string) bool { return !is(column) } }

@@ -246,9 +246,7 @@ func inMap(name string, columns ...string) string {
 
 // remark adds a sentence to one of the lists of the draft.
 func remark(list *[]string, format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(*list, text) {
-		*list = append(*list, text)
-	}
+	*list = algo.AppendNew(*list, fmt.Sprintf(format, args...))
 }
 
 // Command returns the command given, with the flags of the draft. The draft's mapping includes the user's.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -41,7 +42,7 @@ func (t *table) mayJoinRetries() bool { return !t.stated.has("request") && t.fam
 
 // hasRequestID reports whether the user has said how the store recognizes the retries of a row.
 func (t *table) hasRequestID(r *row) bool {
-	return t.stated.has("request") && all(t.stated.columns("request"), r.has)
+	return t.stated.has("request") && algo.All(t.stated.columns("request"), r.has)
 }
 
 // askAboutRetries returns a question if a column that would otherwise pass for a mere label shows retries.
@@ -51,7 +52,7 @@ func (t *table) askAboutRetries() error {
 	}
 	isOpen := func(c string) bool { return namesRequest(c) && !slices.Contains(t.stated.words("unused"), c) }
 	for _, op := range t.checked() {
-		for _, column := range where(slices.Concat(t.free(op), t.pairing), isOpen) {
+		for _, column := range algo.Filter(slices.Concat(t.free(op), t.pairing), isOpen) {
 			id, retry := t.asRequestID(op, column)
 			if id == nil {
 				continue
@@ -88,7 +89,7 @@ func (t *table) firstRetry(id []string) (retry *row, isID bool) {
 	for _, r := range t.rows {
 		name := phrase.Join(id, "\n", r.text)
 		switch first := firsts[name]; {
-		case r.op.is("skip"), !all(id, r.has):
+		case r.op.is("skip"), !algo.All(id, r.has):
 		case first == nil:
 			firsts[name] = r
 		case first.op != r.op, first.in("key") != r.in("key"), first.in("in") != r.in("in"):

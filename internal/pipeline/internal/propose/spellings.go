@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/logtext"
+	"pinyon/internal/reading"
 )
 
 // assignSpellings maps the placeholders that mean null, and says if values are printed in more than one way.
@@ -26,7 +26,7 @@ func (t *table) assignSpellings() {
 		}
 		for _, column := range slices.Concat(r.op.columns["in"], r.op.columns["out"], r.op.columns["if"]) {
 			v := r.cells[column]
-			if earlier, seen := spellings[r.value(column)]; r.has(column) && !logtext.IsContainer(v) {
+			if earlier, seen := spellings[r.value(column)]; r.has(column) && !reading.IsCompound(v) {
 				isQuotedNumber := v.Kind() == history.KindString && isNumber(r.value(column))
 				isPrinted = isPrinted || seen && earlier != v || isQuotedNumber && t.has(countingVerbs+" add acquire")
 				spellings[r.value(column)] = v

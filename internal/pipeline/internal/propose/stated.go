@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -48,7 +49,7 @@ func (s stated) String() string {
 
 // only returns the assignments to some names, also those for single operations.
 func (s stated) only(names ...string) stated {
-	return where(s, func(p statedPart) bool {
+	return algo.Filter(s, func(p statedPart) bool {
 		base, _, _ := strings.Cut(p.name, ".")
 		return slices.Contains(names, base)
 	})

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -47,8 +48,8 @@ func (t *table) askForResult(op *operation) error {
 	if !op.is(readingVerbs) || op.column("out") != "" || t.stated.meaningOf(op, "") == "missing" {
 		return nil
 	}
-	successes := where(op.rows, func(r *row) bool { return r.returned && r.signal <= yes })
-	candidates := where(t.free(op), func(column string) bool { return len(filling(successes, column)) > 0 })
+	successes := algo.Filter(op.rows, func(r *row) bool { return r.returned && r.signal <= yes })
+	candidates := algo.Filter(t.free(op), func(column string) bool { return len(filling(successes, column)) > 0 })
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -93,7 +94,7 @@ func (t *table) findStatusColumns(op *operation) {
 	}
 	// A plain write asks nothing, and a read that returns a value has found one. So their "no" is no answer.
 	isPlain := op.is("put append enqueue") && op.column("if") == "" && !op.hasOptions ||
-		op.is("get") && all(op.rows, func(r *row) bool { return r.in("out") != "" && r.in("out") != "0" })
+		op.is("get") && algo.All(op.rows, func(r *row) bool { return r.in("out") != "" && r.in("out") != "0" })
 	stated := slices.Concat(t.stated.columns("outcome"), t.stated.columns("outcome."+op.name))
 	var columns []string
 	for _, column := range t.free(op) {
@@ -152,8 +153,8 @@ func (t *table) signalOfZero(column string) signal {
 	if known, isKnown := t.zeroStatuses[column]; isKnown {
 		return known
 	}
-	others := where(texts(t.rows, column), not(isZero))
-	statuses := where(others, httpStatus().MatchString)
+	others := algo.Filter(texts(t.rows, column), not(isZero))
+	statuses := algo.Filter(others, httpStatus().MatchString)
 	hasOnlyStatuses := len(statuses) > 0 && len(statuses) == len(others)
 	hasSuccess := slices.ContainsFunc(statuses, func(status string) bool { return strings.HasPrefix(status, "20") })
 	found := silent
@@ -164,9 +165,6 @@ func (t *table) signalOfZero(column string) signal {
 	// Some services answer 0 for a success, and borrow only their errors from HTTP.
 	case role == codeRole && hasOnlyStatuses:
 		found = unfamiliar
-	}
-	if t.zeroStatuses == nil {
-		t.zeroStatuses = map[string]signal{}
 	}
 	t.zeroStatuses[column] = found
 	return found
@@ -261,7 +259,7 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 		return []signal{answered}
 	// The first reading is proposed if all agree. A lenient one would hide violations in the user's next log.
 	case strongest == notOK && op.is(askingVerbs) && !looksLikeError(text):
-		return append([]signal{no}, where(readings, func(s signal) bool { return s != no })...)
+		return append([]signal{no}, algo.Filter(readings, func(s signal) bool { return s != no })...)
 	case strongest == notOK, strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return readings
 	case strongest == unfamiliar:
@@ -269,7 +267,7 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 	// The no may be only the default beside an error, or a field that this operation does not use.
 	case strongest == no && (has(unfamiliar) || has(notOK) && !hasCondition):
 		return []signal{indefinite, failed, no}
-	case strongest == no && op.is("delete") && all(op.rows, func(other *row) bool { return other.status() == text }):
+	case strongest == no && op.is("delete") && algo.All(op.rows, func(other *row) bool { return other.status() == text }):
 		return []signal{no, answered}
 	case strongest == no && op.is("rename"):
 		return []signal{notFound, failed}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -25,7 +26,7 @@ func (t *table) assignStatuses() error {
 	for _, op := range t.checked() {
 		statuses := slices.Sorted(maps.Keys(meanings[op]))
 		for _, meaning := range []string{"ok", "accepted", "refused", "missing", "fail", "info"} {
-			t.assignWords(meaning+"."+op.name, where(statuses, func(status string) bool {
+			t.assignWords(meaning+"."+op.name, algo.Filter(statuses, func(status string) bool {
 				return meanings[op][status] == meaning && (status != "" || meaning != "ok") // which is the default
 			})...)
 		}
@@ -52,20 +53,21 @@ func (t *table) orderStatusColumns(op *operation) map[string]string {
 	meanings := map[string]string{}
 	for i := 0; i < len(left); i++ {
 		column := left[i]
-		decided := where(rows, func(r *row) bool { return r.shows(column) })
+		decided := algo.Filter(rows, func(r *row) bool { return r.shows(column) })
 		more := t.withMeanings(meanings, column, decided)
 		if more == nil {
 			continue
 		}
 		meanings = more
-		rows = where(rows, func(r *row) bool { return !r.shows(column) })
+		rows = algo.Filter(rows, func(r *row) bool { return !r.shows(column) })
 		if len(decided) > 0 {
 			ordered = append(ordered, column)
 		}
 		left = slices.Delete(left, i, i+1)
 		i = -1 // a column that was ambiguous may not be so in the remaining rows
 	}
-	if meanings = t.withMeanings(meanings, "", where(rows, func(r *row) bool { return r.returned })); meanings != nil {
+	meanings = t.withMeanings(meanings, "", algo.Filter(rows, func(r *row) bool { return r.returned }))
+	if meanings != nil {
 		op.columns["outcome"] = ordered
 	}
 	return meanings

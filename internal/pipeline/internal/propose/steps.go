@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/reading"
 )
 
 // findSteps returns the column with the lists of statements, and the field that names each statement, or "".
@@ -18,7 +19,7 @@ func findSteps(sample *importers.Sample, stated stated) (column, verb string) {
 	for _, column := range sample.Columns {
 		steps, _ := sample.Rows[0][column].Elems()
 		isList := func(cells map[string]history.Value) bool { return cells[column].Kind() == history.KindArray }
-		if len(steps) == 0 || !all(sample.Rows, isList) {
+		if len(steps) == 0 || !algo.All(sample.Rows, isList) {
 			continue
 		}
 		for _, field := range logtext.Parts(steps[0]) {
@@ -42,11 +43,11 @@ func splitSteps(sample *importers.Sample, column, verb string) *importers.Sample
 	split.Columns = slices.DeleteFunc(slices.Clone(sample.Columns), func(c string) bool { return c == column })
 	for i, cells := range sample.Rows {
 		steps, _ := cells[column].Elems()
-		statements := [][]logtext.Part{{{Name: verb, Value: history.String("begin")}}}
+		statements := [][]reading.Part{{{Name: verb, Value: history.String("begin")}}}
 		for _, step := range steps {
 			statements = append(statements, logtext.Parts(step))
 		}
-		statements = append(statements, []logtext.Part{{Name: verb, Value: history.String("commit")}})
+		statements = append(statements, []reading.Part{{Name: verb, Value: history.String("commit")}})
 		for n, fields := range statements {
 			one := maps.Clone(cells)
 			maps.DeleteFunc(one, func(name string, _ history.Value) bool {

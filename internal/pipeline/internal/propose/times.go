@@ -45,7 +45,7 @@ func lengthOf(unit string) time.Duration {
 
 // holdsTimes reports whether all filled cells of a column are dates, durations or numbers.
 func (t *table) holdsTimes(column string) bool {
-	return all(filling(t.rows, column), func(r *row) bool {
+	return algo.All(filling(t.rows, column), func(r *row) bool {
 		_, isTime := t.timeOf(r, column, "")
 		return isTime
 	})
@@ -56,17 +56,17 @@ func (t *table) findTimes() error {
 	if t.stated.has("time") && !t.stated.has("type") {
 		return t.useRowOrder(t.stated.one("time"))
 	}
-	candidates := where(t.freeInAll(), func(c string) bool {
+	candidates := algo.Filter(t.freeInAll(), func(c string) bool {
 		return 2*len(filling(t.rows, c)) >= len(t.rows) && t.holdsTimes(c) && c != t.stated.one("return") &&
 			!under(c, notTimeWords)
 	})
 	take := func(w wanted) string {
 		column := t.pick(candidates, w)
-		candidates = where(candidates, func(c string) bool { return c != column })
+		candidates = algo.Filter(candidates, func(c string) bool { return c != column })
 		return column
 	}
 	took := t.findLatency(candidates)
-	candidates = where(candidates, func(c string) bool { return c != took })
+	candidates = algo.Filter(candidates, func(c string) bool { return c != took })
 	first := cmp.Or(t.stated.one("time"), take(wanted{
 		name: "invoke", words: startWords + " " + timeWords,
 		must:   func(c string) bool { return isFull(t.rows, c) && (named(c, startWords) || !named(c, endWords)) },
@@ -118,7 +118,7 @@ func (t *table) isReturn(column, took string) bool {
 func (t *table) mayBeReturn(call, column string) bool {
 	callUnit := t.evidentUnit(call)
 	unit := t.evidentUnit(column)
-	later := where(t.rows, func(r *row) bool {
+	later := algo.Filter(t.rows, func(r *row) bool {
 		start, _ := t.timeOf(r, call, callUnit)
 		end, _ := t.timeOf(r, column, unit)
 		return end == history.Never || end >= start && (start < 1e9 || end < 2*start)
@@ -136,7 +136,7 @@ func (t *table) clockOfPairs() string {
 			end, hasEnd := t.timeOf(r, answerPrefix+column, "")
 			return hasStart && hasEnd && start < end
 		}
-		if isFull(t.rows, column) && all(answered, grows) {
+		if isFull(t.rows, column) && algo.All(answered, grows) {
 			return column
 		}
 	}
@@ -261,13 +261,13 @@ func (t *table) unitOf(role, column, common, took string) string {
 	}
 	// Only long units are logged with a fraction, and a time cannot have more than about 1e18 nanoseconds.
 	units := []string{"ms", "us", "ns", "s"}
-	if !all(texts(t.rows, column), isNumber) {
+	if !algo.All(texts(t.rows, column), isNumber) {
 		units = []string{"ms", "s"}
 		if latenciesOfTools[ownName(column)].isInSeconds {
 			slices.Reverse(units)
 		}
 	}
-	units = where(units, func(unit string) bool { return number*float64(lengthOf(unit)) < 1e18 })
+	units = algo.Filter(units, func(unit string) bool { return number*float64(lengthOf(unit)) < 1e18 })
 	if len(units) == 0 {
 		return "ns"
 	}
@@ -307,7 +307,7 @@ func (t *table) findProcess() error {
 		}
 	}
 	switch {
-	case all(t.checked(), func(op *operation) bool { return op.column("process") != "" }):
+	case algo.All(t.checked(), func(op *operation) bool { return op.column("process") != "" }):
 		return nil
 	// The times are more likely to be misread than the client to be asynchronous, if they have another reading.
 	case overlapping != "" && (t.timesAreGuessed || t.family == locks || t.family == transactions):

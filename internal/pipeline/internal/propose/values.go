@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Words in the names of columns, with the likeliest first.
@@ -28,7 +29,7 @@ const (
 func (t *table) findValues() error {
 	var read []string
 	for _, op := range t.having(readingVerbs) {
-		for _, column := range append(where(t.valueCandidates(op), not(t.isArgument)), op.columns["out"]...) {
+		for _, column := range append(algo.Filter(t.valueCandidates(op), not(t.isArgument)), op.columns["out"]...) {
 			read = append(read, texts(op.rows, column)...)
 		}
 	}
@@ -73,7 +74,7 @@ func (t *table) writtenTexts() []string { return slices.Sorted(maps.Keys(t.writt
 
 // valueCandidates returns the columns that may hold the value of an operation.
 func (t *table) valueCandidates(op *operation) []string {
-	columns := where(t.free(op), func(c string) bool {
+	columns := algo.Filter(t.free(op), func(c string) bool {
 		isStatus := statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "message msg count")
 		isKey := repeatsKey(op, c) && (named(c, keyWords) || isPositional(c))
 		isMetadata := named(c, sizeWords+" type encoding") ||
@@ -119,7 +120,7 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 	}
 	// A word such as OK or VALUE is more likely to be the status beside the value.
 	isStatus := func(c string) bool {
-		return all(texts(op.rows, c), func(text string) bool {
+		return algo.All(texts(op.rows, c), func(text string) bool {
 			return len(text) > 1 && !isNumber(text) && guessWord(text) != history.WordOther
 		})
 	}
@@ -199,10 +200,10 @@ func emptyList(op *operation) string {
 // findOldValue notices a write that returns the value that it replaced, as the maps of Java do.
 func (t *table) findOldValue(op *operation) {
 	old := t.pickFor(op, "out", wanted{words: resultWords + " prev previous old", must: func(c string) bool {
-		rows := where(filling(op.rows, c), func(r *row) bool { return !looksLikeError(r.text(c)) })
+		rows := algo.Filter(filling(op.rows, c), func(r *row) bool { return !looksLikeError(r.text(c)) })
 		isOld := func(r *row) bool { return t.written[r.value(c)] }
 		isEvident := func(r *row) bool { return r.value(c) != r.in("in") && !isYesOrNo(r.value(c)) }
-		return !named(c, versionWords) && all(rows, isOld) && slices.ContainsFunc(rows, isEvident)
+		return !named(c, versionWords) && algo.All(rows, isOld) && slices.ContainsFunc(rows, isEvident)
 	}})
 	if old != "" {
 		op.verb = map[string]string{"put": "swap", "put-if-absent": "get-or-put", "delete": "get-and-delete"}[op.verb]

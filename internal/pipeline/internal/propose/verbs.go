@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
 	"pinyon/models"
@@ -99,7 +100,7 @@ func (f family) verbNamed(words []string) string {
 	if f == keyValues || f == transactions {
 		candidates = append(candidates, importers.StatementName(strings.Join(words, " ")))
 	}
-	for _, candidate := range where(candidates, func(verb string) bool { return verb != "" }) {
+	for _, candidate := range algo.Filter(candidates, func(verb string) bool { return verb != "" }) {
 		for _, verb := range strings.Fields(families[f].verbs) {
 			if own, _, _ := strings.Cut(verb, ":"); own == candidate {
 				return verb[strings.Index(verb, ":")+1:]
@@ -147,7 +148,7 @@ const wholeNouns = "object item row message"
 // isWholeName reports whether a name of the family accounts for all words of a recorded name, apart from wholeNouns.
 func (f family) isWholeName(name string) bool {
 	words := logtext.Words(name)
-	telling := where(words, func(word string) bool { return !slices.Contains(strings.Fields(wholeNouns), word) })
+	telling := algo.Filter(words, func(word string) bool { return !slices.Contains(strings.Fields(wholeNouns), word) })
 	return f.verbNamed(words) != "" || f.verbNamed(telling) != ""
 }
 

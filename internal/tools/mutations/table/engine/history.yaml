@@ -157,25 +157,25 @@
 
 - rule: There are as many ids as operations.
   file: validate.go
-  old: 'c.IDs != nil && len(c.IDs) != n:'
+  old: 'h.IDs != nil && len(h.IDs) != n:'
   new: 'false:'
   test: TestValidate
 
 - rule: There are as many origins as operations.
   file: validate.go
-  old: 'c.Origins != nil && len(c.Origins) != n:'
+  old: 'h.Origins != nil && len(h.Origins) != n:'
   new: 'false:'
   test: TestValidate
 
 - rule: An order of lines needs lines.
   file: validate.go
-  old: 'c.Order == ByLine && c.Origins == nil && n > 0:'
+  old: 'h.Order == ByLine && h.Origins == nil && n > 0:'
   new: 'false:'
   test: TestValidate
 
 - rule: Every process has a name.
   file: validate.go
-  old: 'c.Processes != nil && (p < 0 || p >= len(c.Processes))'
+  old: 'h.Processes != nil && (p < 0 || p >= len(h.Processes))'
   new: 'p < 0'
   test: TestValidate
 
@@ -187,13 +187,13 @@
 
 - rule: An invocation lies in the range of times.
   file: validate.go
-  old: 'case beyond(c.invoke[i]):'
+  old: 'case beyond(h.invoke[i]):'
   new: 'case false:'
   test: TestValidate
 
 - rule: A return lies in the range of times.
   file: validate.go
-  old: 'outcome != Info && beyond(c.ret[i]):'
+  old: 'outcome != Info && beyond(h.ret[i]):'
   new: 'false:'
   test: TestValidate
 
@@ -217,8 +217,8 @@
 
 - rule: An id stands for one operation.
   file: validate.go
-  old: "\t\tif known {\n\t\t\treturn c.Errorf(i, \"duplicate id"
-  new: "\t\tif known && false {\n\t\t\treturn c.Errorf(i, \"duplicate id"
+  old: "\t\tif known {\n\t\t\treturn h.Errorf(i, \"duplicate id"
+  new: "\t\tif known && false {\n\t\t\treturn h.Errorf(i, \"duplicate id"
   test: TestValidate
 
 - rule: An operation does not return before it is invoked.
@@ -229,7 +229,7 @@
 
 - rule: Only an unanswered operation has no completion.
   file: validate.go
-  old: 'case c.Order == ByLine && ret < 0:'
+  old: 'case h.Order == ByLine && ret < 0:'
   new: 'case false:'
   test: TestValidate
 
@@ -247,25 +247,25 @@
 
 - rule: A process ends with an operation without an answer.
   file: validate.go
-  old: 'case c.outcome[a] == Info:'
+  old: 'case h.outcome[a] == Info:'
   new: 'case false:'
   test: TestValidate
 
 - rule: With ties precede two operations without width of a key stand on two instants.
   file: validate.go
-  old: 'if c.Header.Ties != TiesPrecede {'
+  old: 'if h.Header.Ties != TiesPrecede {'
   new: 'if true {'
   test: TestValidate
 
 - rule: Failed operations need no order at an instant.
   file: validate.go
-  old: 'call != ret || c.outcome[i] == Fail {'
+  old: 'call != ret || h.outcome[i] == Fail {'
   new: 'call != ret {'
   test: TestValidate
 
 - rule: "Reading: a Return left at 0 is an error."
   file: validate.go
-  old: 'origin+c.ret[i] == 0'
+  old: 'origin+h.ret[i] == 0'
   new: 'false'
   test: TestReturnLeftAtZero
 

@@ -452,7 +452,7 @@
 
 - rule: With coarse times, the rows of an asynchronous client give no session order.
   file: tableresolution.go
-  old: '!r.async && (rows'
+  old: '!r.opts.Async && (rows'
   new: '(rows'
   test: TestCoarseTimesAreAllowedFor
   package: internal/pipeline
