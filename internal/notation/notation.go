@@ -41,7 +41,7 @@ func Parse(pattern string) *Notation {
 		if end < 0 {
 			end = len(rest)
 		}
-		read := readerOf(rest[:end])
+		read := readerOf[rest[:end]]
 		if read == nil && rest[:end] != skip {
 			return nil
 		}

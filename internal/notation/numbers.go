@@ -16,20 +16,8 @@ import (
 // the text.
 type numberReader func(text string) (number, rest string, ok bool)
 
-// readerOf returns the reader for one of the Words, or nil.
-func readerOf(word string) numberReader {
-	switch word {
-	case "int":
-		return readInt
-	case "hex":
-		return readHex
-	case "decimal":
-		return readDecimal
-	case "time":
-		return readTime
-	}
-	return nil
-}
+// readerOf has the reader for each of the Words.
+var readerOf = map[string]numberReader{"int": readInt, "hex": readHex, "decimal": readDecimal, "time": readTime}
 
 const decimalDigits = "0123456789"
 

@@ -63,14 +63,8 @@ func (s *suggester) compare(key *sortKey, p pair) (sign int, consecutive, ok boo
 		sign, ok = compareVectors(key.write[0], p)
 		return sign, false, ok
 	}
-	hintsOfA := key.write
-	if s.isRead(p.a) {
-		hintsOfA = key.read
-	}
-	hintsOfB := key.write
-	if s.isRead(p.b) {
-		hintsOfB = key.read
-	}
+	hintsOfA := s.hintsThatPlace(key, p.a)
+	hintsOfB := s.hintsThatPlace(key, p.b)
 	if hintsOfA == nil || hintsOfB == nil {
 		return 0, false, false
 	}
@@ -96,13 +90,17 @@ func (s *suggester) compare(key *sortKey, p pair) (sign int, consecutive, ok boo
 	return sign, consecutive, true
 }
 
+// hintsThatPlace returns the hints by which key places op, or nil if it leaves op unordered.
+func (s *suggester) hintsThatPlace(key *sortKey, op int32) []*hint {
+	if s.isRead(op) {
+		return key.read
+	}
+	return key.write
+}
+
 // placeText returns the hints by which key places op, as one text. ok is false if op lacks one of them.
 func (s *suggester) placeText(key *sortKey, op int32) (text string, ok bool) {
-	hints := key.write
-	if s.isRead(op) {
-		hints = key.read
-	}
-	for _, h := range hints {
+	for _, h := range s.hintsThatPlace(key, op) {
 		value, ok := h.Text(op)
 		if !ok {
 			return "", false

@@ -103,8 +103,7 @@ func (c *candidate) hints() (list []*hint) {
 	if c.readsFrom != nil {
 		all = append(all, c.readsFrom.write, c.readsFrom.read)
 	}
-	list = algo.AppendNew(list, all...)
-	return list
+	return algo.AppendNew(list, all...)
 }
 
 // orderText returns the candidate's order as one line of YAML, for a message.

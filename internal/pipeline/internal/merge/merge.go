@@ -307,10 +307,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 
 // processAndClient returns the name and client of a process of l.
 func (l nodeLog) processAndClient(p int) [2]history.Value {
-	if l.raw.Processes == nil {
-		return [2]history.Value{history.Int(int64(p)), l.raw.ClientOf(p)}
-	}
-	return [2]history.Value{l.raw.Processes[p], l.raw.ClientOf(p)}
+	return [2]history.Value{l.raw.ProcessValue(p), l.raw.ClientOf(p)}
 }
 
 // sharedName returns the name of a process or client that two files use, or Absent.

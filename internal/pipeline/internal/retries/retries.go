@@ -55,13 +55,10 @@ type request struct {
 // joiner reads the recorded history, which it does not change.
 type joiner struct {
 	*history.Raw
-	skew int64 // the greatest difference between two of its clocks
+	clock *history.Clock
 }
 
-func newJoiner(h *history.Raw) joiner {
-	clock := h.Clock()
-	return joiner{Raw: h, skew: clock.MaxSkew()}
-}
+func newJoiner(h *history.Raw) joiner { return joiner{Raw: h, clock: h.Clock()} }
 
 // Join returns a new history in which the attempts of each request of h are one operation. h must be valid, and have
 // a list of Processes. The error is about attempts that cannot be one operation.
@@ -90,25 +87,16 @@ func Join(h *history.Raw) (*Joined, error) {
 	return out, history.Validate(out.Raw)
 }
 
-// call returns when operation i was called, by the clock that decides real time.
-func (j joiner) call(i int) int64 {
-	if j.Order == history.ByLine {
-		return int64(j.Origins[i].Seq)
-	}
-	return j.Invoke(i)
-}
-
-// end is like call for the return of an operation that is not pending.
-func (j joiner) end(i int) int64 {
-	if j.Order == history.ByLine {
-		return int64(j.Origins[i].DoneSeq)
-	}
-	return j.Return(i)
+// mayAffect reports whether attempt a may have been called by the time that b returned.
+func (j joiner) mayAffect(a, b int) bool {
+	return j.clock.CallTime(a)-j.clock.MaxSkew() <= j.clock.ReturnTime(b)
 }
 
 func (j joiner) client(i int) history.Value { return j.ClientOf(j.Process(i)) }
 
-func (j joiner) compareCalls(a, b int) int { return cmp.Or(cmp.Compare(j.call(a), j.call(b)), a-b) }
+func (j joiner) compareCalls(a, b int) int {
+	return cmp.Or(cmp.Compare(j.clock.CallTime(a), j.clock.CallTime(b)), a-b)
+}
 
 // attemptsByRequest returns the attempts of each request that has several, in the order of their calls.
 func (j joiner) attemptsByRequest() [][]int {
@@ -136,7 +124,7 @@ func Duplicates(h *history.Raw, saysDuplicate map[int]bool) (duplicates []int) {
 		}
 		original := slices.IndexFunc(attempts, func(i int) bool { return !isCandidate[i] && j.Outcome(i) != history.Fail })
 		for _, i := range attempts {
-			if isCandidate[i] && original >= 0 && j.call(attempts[original])-j.skew <= j.end(i) {
+			if isCandidate[i] && original >= 0 && j.mayAffect(attempts[original], i) {
 				duplicates = append(duplicates, i)
 			}
 		}
@@ -156,7 +144,7 @@ func (j joiner) repeats(r request) (repeats []int) {
 			})
 			earliestOther[j.Out(i)] = at
 		}
-		if at >= 0 && j.call(r.attempts[at])-j.skew <= j.end(i) {
+		if at >= 0 && j.mayAffect(r.attempts[at], i) {
 			repeats = append(repeats, i)
 		}
 	}
@@ -205,7 +193,7 @@ func (j joiner) requestOf(attempts []int) request {
 	mayApply := func(i int) bool { return j.Outcome(i) != history.Fail }
 	r := request{attempts: attempts, first: attempts[max(0, slices.IndexFunc(attempts, mayApply))], answer: -1}
 	for _, i := range j.having(history.OK, r) {
-		if r.answer < 0 || j.end(i) < j.end(r.answer) {
+		if r.answer < 0 || j.clock.ReturnTime(i) < j.clock.ReturnTime(r.answer) {
 			r.answer = i
 		}
 	}

@@ -76,7 +76,9 @@ func schedulesOf(h *history.Raw) schedules {
 // reserve adds the completed operation i to the schedule of a process, or returns false if the process is busy then.
 // mayFollow must accept the next operation of the process, since equal times do not show that it came after a retry.
 func (s schedules) reserve(process, i int, mayFollow func(int) bool) bool {
-	precedes := func(a, b int) bool { return s.Outcome(a) != history.Info && s.end(a) <= s.call(b) }
+	precedes := func(a, b int) bool {
+		return s.Outcome(a) != history.Info && s.clock.ReturnTime(a) <= s.clock.CallTime(b)
+	}
 	ops := s.calls[process]
 	at, _ := slices.BinarySearchFunc(ops, i, s.compareCalls)
 	if at > 0 && !precedes(ops[at-1], i) || at < len(ops) && !(precedes(i, ops[at]) && mayFollow(ops[at])) {
@@ -114,7 +116,7 @@ func (j joiner) continuedSessions(requests []request, kept []int32) func(process
 		after := j.Process(r.answer)
 		next, hasNext := firstOp[after]
 		// A call that the client made between the attempts overlaps the request, and cannot share its process.
-		waited := hasNext && j.compareCalls(r.answer, next) < 0 && j.end(r.answer) <= j.call(next)
+		waited := hasNext && j.compareCalls(r.answer, next) < 0 && j.clock.ReturnTime(r.answer) <= j.clock.CallTime(next)
 		if waited && j.ClientOf(before) == j.ClientOf(after) {
 			continues[after] = before
 		}

@@ -7,8 +7,8 @@
 
 - rule: The first answer ends a request.
   file: retries.go
-  old: 'j.end(i) < j.end(r.answer)'
-  new: 'j.end(i) > j.end(r.answer)'
+  old: 'j.clock.ReturnTime(i) < j.clock.ReturnTime(r.answer)'
+  new: 'j.clock.ReturnTime(i) > j.clock.ReturnTime(r.answer)'
   test: TestRetriesAgainstAStoreThatDeduplicates
   package: internal/pipeline
 
@@ -28,7 +28,7 @@
 
 - rule: An attempt is no duplicate of a later one.
   file: retries.go
-  old: ' && j.call(r.attempts[at])-j.skew <= j.end(i)'
+  old: ' && j.mayAffect(r.attempts[at], i)'
   new: ''
   test: TestRetries
   package: internal/pipeline
