@@ -125,6 +125,14 @@ func Count[T any](list []T, holds func(T) bool) (n int) {
 	return n
 }
 
+// OneIf returns 1 if holds is true, and otherwise 0.
+func OneIf(holds bool) int {
+	if holds {
+		return 1
+	}
+	return 0
+}
+
 // All reports whether holds is true of every element of list.
 func All[T any](list []T, holds func(T) bool) bool {
 	for _, x := range list {

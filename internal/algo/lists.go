@@ -71,6 +71,18 @@ func GroupPairs(n int, pairs [][2]int32) Lists {
 	return b.Lists()
 }
 
+// Partition divides the numbers below n into groups, and leaves out those whose group is negative. The groups come in
+// ascending order, and none is empty. Unlike Group, it suits groups with numbers of any size.
+func Partition(n int, group func(x int32) int32) [][]int32 {
+	members := map[int32][]int32{}
+	for x := range int32(n) {
+		if g := group(x); g >= 0 {
+			members[g] = append(members[g], x)
+		}
+	}
+	return Map(SortedKeys(members), func(g int32) []int32 { return members[g] })
+}
+
 // Builder fills Lists in two passes: call Count for every item, then Allocate, and then Add for every item. Both
 // passes ignore an item whose list number is negative.
 type Builder struct {

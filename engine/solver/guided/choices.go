@@ -83,8 +83,8 @@ func (s *Search) rankChoices(n *node) {
 	n.ranked = true
 	due := s.byReturn[n.due]
 	list := make([]choice, 0, 32)
-	// The list is a ring, in which waiting.end is an extra entry between the last operation and the first.
-	for x := s.waiting.next[s.waiting.end]; x != s.waiting.end && s.In[x] <= s.Out[due]; x = s.waiting.next[x] {
+	// The list is a ring, in which waiting.End is an extra entry between the last operation and the first.
+	for x := s.waiting.First(); x != s.waiting.End && s.In[x] <= s.Out[due]; x = s.waiting.Next(x) {
 		s.Budget.Check()
 		c, ok := s.assess(n.state, x, due)
 		// Rule 1, for a read. If the model cannot tell reads from updates, an operation that shows
@@ -287,7 +287,7 @@ func (s *Search) nextReader(state, x int32) int32 {
 // called before every waiting operation. That skips a long prefix of placed operations; the rest
 // may still have some.
 func (s *Search) fromOldestWaiting(ops []int32) []int32 {
-	oldest := s.In[s.waiting.next[s.waiting.end]]
+	oldest := s.In[s.waiting.First()]
 	return ops[sort.Search(len(ops), func(i int) bool { return s.In[ops[i]] >= oldest }):]
 }
 

@@ -134,8 +134,8 @@ func (c *clues) readOutputs(p *Problem, byCall []int32) {
 			if previous >= 0 {
 				left[writer] = previous
 				right[previous] = writer
-				forward = forward + oneIf(p.Out[previous] < p.In[writer])
-				backward = backward + oneIf(p.Out[writer] < p.In[previous])
+				forward += algo.OneIf(p.Out[previous] < p.In[writer])
+				backward += algo.OneIf(p.Out[writer] < p.In[previous])
 			}
 			previous = writer
 		}
@@ -176,8 +176,8 @@ func (c *clues) findDiscipline(p *Problem, byCall []int32) discipline {
 	reversed := 0
 	for i, x := range updates {
 		if k := countCalledBy(p, updates, p.Out[x]); k < len(updates) && p.Out[updates[k]] < p.In[firstReaders[i]] {
-			inOrder = inOrder + oneIf(p.Out[firstReaders[i]] < p.In[firstReaders[k]])
-			reversed = reversed + oneIf(p.Out[firstReaders[k]] < p.In[firstReaders[i]])
+			inOrder += algo.OneIf(p.Out[firstReaders[i]] < p.In[firstReaders[k]])
+			reversed += algo.OneIf(p.Out[firstReaders[k]] < p.In[firstReaders[i]])
 		}
 	}
 	switch {
@@ -226,13 +226,6 @@ func countCalledBy(p *Problem, ops []int32, t int64) int {
 // prevails reports whether the cases against a rule are so few, under a tenth of those for it, that
 // they can be called accidents.
 func prevails(pro, contra int) bool { return pro > 10*contra }
-
-func oneIf(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
 
 // Resembles returns the kind of object that the clues suggest, or "". The result is a value for spec.Model.Like,
 // by which a model declares that it behaves like a built-in one. Package engine uses it to advise the author of a

@@ -68,7 +68,7 @@ type Search struct {
 	// has those for which isUnread holds, which are tried last.
 	spares [2][]int32
 	// waiting has the other operations that are not placed, sorted by call.
-	waiting opList
+	waiting algo.Ring
 	// placed says, by operation, that it is in the order of the current node.
 	placed []bool
 	// changesState says, by operation, that it was seen to change some state.
@@ -165,14 +165,14 @@ func New(p Problem) *Search {
 		}
 		// x is a spare if it is pending, and no output shows a value that x was the first to write.
 		if v.Info[x] && s.firstReader(&p, x) < 0 {
-			i := oneIf(s.isUnread(x))
+			i := algo.OneIf(s.isUnread(x))
 			s.spares[i] = append(s.spares[i], x)
 		} else {
 			waiting = append(waiting, x)
 		}
 	}
 	order.SortBy(s.byReturn, p.Out)
-	s.waiting = newOpList(v.N, waiting)
+	s.waiting = algo.NewRing(v.N, waiting)
 	// The root has no parent and no operation. View.Key has the object of each operation, which is the same for
 	// all.
 	s.nodes = []node{{parent: -1, op: -1, state: p.Machine.Init(v.Key[0])}}
@@ -285,7 +285,7 @@ func (s *Search) moveTo(n int32) {
 		if from := &s.nodes[s.current]; from.depth >= s.nodes[to].depth {
 			s.placed[from.op] = false
 			s.current = from.parent
-			s.waiting.restore(from.op)
+			s.waiting.Restore(from.op)
 		} else {
 			down = append(down, s.nodes[to].op)
 			to = s.nodes[to].parent
@@ -293,7 +293,7 @@ func (s *Search) moveTo(n int32) {
 	}
 	for _, x := range slices.Backward(down) {
 		s.placed[x] = true
-		s.waiting.remove(x)
+		s.waiting.Remove(x)
 	}
 	s.current = n
 	s.pathBuffer = down
@@ -307,35 +307,4 @@ func (s *Search) Farthest() []int32 {
 		linearization[s.nodes[n].depth-1] = s.nodes[n].op
 	}
 	return linearization
-}
-
-// opList is a doubly linked list of operations, whose removals can be undone in reverse order
-// (Knuth, "Dancing Links", 2000). An operation that was never in the list links to itself, so
-// removing it changes nothing.
-type opList struct {
-	next, previous []int32
-	// end is an extra entry that stands before the first operation and after the last.
-	end int32
-}
-
-// newOpList returns the list of ops, which are all less than n.
-func newOpList(n int, ops []int32) opList {
-	c := opList{next: algo.Identity(n + 1), previous: algo.Identity(n + 1), end: int32(n)}
-	for _, x := range ops {
-		c.previous[x] = c.previous[c.end]
-		c.next[x] = c.end
-		c.restore(x)
-	}
-	return c
-}
-
-func (c opList) remove(x int32) {
-	c.next[c.previous[x]] = c.next[x]
-	c.previous[c.next[x]] = c.previous[x]
-}
-
-// restore undoes the removal of x, which has kept its own links.
-func (c opList) restore(x int32) {
-	c.next[c.previous[x]] = x
-	c.previous[c.next[x]] = x
 }

@@ -32,47 +32,12 @@ import (
 	"pinyon/internal/algo"
 )
 
-// opList is a doubly linked list of operations. They can be removed, and restored in the reverse
-// order (Knuth's dancing links).
-type opList struct {
-	prev, next []int32
-	// head is an extra entry that stands before the first operation and after the last.
-	head int32
-}
-
-// newOpList returns the list of ops, which are all less than n.
-func newOpList(n int, ops []int32) opList {
-	l := opList{prev: make([]int32, n+1), next: make([]int32, n+1), head: int32(n)}
-	for x := range l.next {
-		l.prev[x] = int32(x)
-		l.next[x] = int32(x) // so that removing an operation which is not in the list changes nothing
-	}
-	for _, x := range ops {
-		l.prev[x] = l.prev[l.head]
-		l.next[x] = l.head
-		l.restore(x)
-	}
-	return l
-}
-
-func (l opList) first() int32 { return l.next[l.head] }
-
-func (l opList) remove(x int32) {
-	l.next[l.prev[x]] = l.next[x]
-	l.prev[l.next[x]] = l.prev[x]
-}
-
-func (l opList) restore(x int32) {
-	l.next[l.prev[x]] = x
-	l.prev[l.next[x]] = x
-}
-
 // unplacedWrites are the completed writes that are not yet in an order. Only completed writes can
 // be missed.
 type unplacedWrites struct {
 	key *Key
 	// byEnd has them in the order of their ends.
-	byEnd opList
+	byEnd algo.Ring
 	// ends has the end of each of Key.completedUpdates.
 	ends []int64
 	// rank has, by operation, its index in Key.completedUpdates.
@@ -85,7 +50,7 @@ type unplacedWrites struct {
 func (k *Key) newUnplaced() *unplacedWrites {
 	u := &unplacedWrites{
 		key:     k,
-		byEnd:   newOpList(k.view.N, k.completedUpdates),
+		byEnd:   algo.NewRing(k.view.N, k.completedUpdates),
 		ends:    make([]int64, len(k.completedUpdates)),
 		rank:    make([]int32, k.view.N),
 		removed: make(algo.Sums, len(k.completedUpdates)),
@@ -99,14 +64,14 @@ func (k *Key) newUnplaced() *unplacedWrites {
 
 func (u *unplacedWrites) remove(w int32) {
 	if !u.key.view.Info[w] {
-		u.byEnd.remove(w)
+		u.byEnd.Remove(w)
 		u.removed.Add(int(u.rank[w]), 1)
 	}
 }
 
 func (u *unplacedWrites) restore(w int32) {
 	if !u.key.view.Info[w] {
-		u.byEnd.restore(w)
+		u.byEnd.Restore(w)
 		u.removed.Add(int(u.rank[w]), -1)
 	}
 }
@@ -114,8 +79,8 @@ func (u *unplacedWrites) restore(w int32) {
 // lagOf returns the lag of the read r if it comes before all unplaced writes. If r is -1, the lag
 // is zero.
 func (u *unplacedWrites) lagOf(r int32) history.Lag {
-	w := u.byEnd.first()
-	if r < 0 || w == u.byEnd.head || u.key.end[w] >= u.key.begin[r] {
+	w := u.byEnd.First()
+	if r < 0 || w == u.byEnd.End || u.key.end[w] >= u.key.begin[r] {
 		return history.Lag{}
 	}
 	// n writes, placed or not, ended before r began. The rank of w is only where the search starts. timeBetween is
@@ -130,9 +95,9 @@ type writeOrder struct {
 	unplaced *unplacedWrites
 	// byBegin has the unplaced writes, sorted by begin, except for those that must come right after
 	// their source.
-	byBegin opList
+	byBegin algo.Ring
 	// byDeadline has all unplaced writes, sorted by the end of their firstToEnd.
-	byDeadline opList
+	byDeadline algo.Ring
 	isPlaced   []bool
 	// placed has the writes so far, in order.
 	placed []int32
@@ -154,8 +119,8 @@ func (s *sources) arrange(b budget.Budget, limit history.Lag, mayRaise bool) (a 
 	a = &writeOrder{
 		sources:    s,
 		unplaced:   s.key.newUnplaced(),
-		byBegin:    newOpList(s.key.view.N, heads),
-		byDeadline: newOpList(s.key.view.N, byDeadline),
+		byBegin:    algo.NewRing(s.key.view.N, heads),
+		byDeadline: algo.NewRing(s.key.view.N, byDeadline),
 		isPlaced:   make([]bool, s.key.view.N),
 		limit:      limit,
 	}
@@ -190,9 +155,9 @@ func (a *writeOrder) raiseLimit(lag history.Lag) {
 
 // forEachReady calls f for each write that real time allows to come next, until f returns false.
 func (a *writeOrder) forEachReady(f func(w int32) bool) {
-	deadline := a.key.end[a.firstToEnd[a.byDeadline.first()]]
-	for w := a.byBegin.first(); w != a.byBegin.head && a.key.begin[w] <= deadline && f(w); {
-		w = a.byBegin.next[w]
+	deadline := a.key.end[a.firstToEnd[a.byDeadline.First()]]
+	for w := a.byBegin.First(); w != a.byBegin.End && a.key.begin[w] <= deadline && f(w); {
+		w = a.byBegin.Next(w)
 	}
 }
 
@@ -207,7 +172,7 @@ func (a *writeOrder) placeNext(b *budget.Budget) (least *history.Lag, moved bool
 		tried += 1 + len(a.placed) - from
 		moved = ok && !lag.Exceeds(a.limit)
 		if moved {
-			a.byBegin.remove(w)
+			a.byBegin.Remove(w)
 			return false
 		}
 		a.unplaceFrom(from)
@@ -232,9 +197,9 @@ func (a *writeOrder) placeChain(w int32) (lag history.Lag, ok bool) {
 		}
 		a.placed = append(a.placed, w)
 		a.isPlaced[w] = true
-		a.byDeadline.remove(w)
+		a.byDeadline.Remove(w)
 		a.unplaced.remove(w)
-		if other := a.byDeadline.first(); other != a.byDeadline.head && a.key.end[a.firstToEnd[other]] < a.key.begin[w] {
+		if other := a.byDeadline.First(); other != a.byDeadline.End && a.key.end[a.firstToEnd[other]] < a.key.begin[w] {
 			return lag, false
 		}
 		lag = maxLag(lag, a.unplaced.lagOf(a.lastReader[w]))
@@ -246,7 +211,7 @@ func (a *writeOrder) placeChain(w int32) (lag history.Lag, ok bool) {
 func (a *writeOrder) unplaceFrom(n int) {
 	for _, w := range slices.Backward(a.placed[n:]) {
 		a.isPlaced[w] = false
-		a.byDeadline.restore(w)
+		a.byDeadline.Restore(w)
 		a.unplaced.restore(w)
 	}
 	a.placed = a.placed[:n]

@@ -137,8 +137,8 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 	if a.hasChains {
 		writes = slices.Clone(a.placed[max(0, len(a.placed)-1):])
 	}
-	// Some write is unplaced: the linked list byDeadline, which ends at its head, is not empty.
-	if a.byDeadline.first() != a.byDeadline.head {
+	// Some write is unplaced: the linked list byDeadline, which ends at End, is not empty.
+	if a.byDeadline.First() != a.byDeadline.End {
 		a.forEachReady(func(w int32) bool {
 			writes = append(writes, w)
 			return true
@@ -154,7 +154,7 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 	// That is one more than the limit allows, and one that may be the source.
 	l := a.unplaced.byEnd
 	listed := int64(0)
-	for w := l.first(); w != l.head && listed-2 < max(a.limit.Versions, 0); w = l.next[w] {
+	for w := l.First(); w != l.End && listed-2 < max(a.limit.Versions, 0); w = l.Next(w) {
 		ops = append(ops, w)
 		listed++
 	}

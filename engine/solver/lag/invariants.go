@@ -53,7 +53,7 @@ func (a *writeOrder) assertStuckForCertain() {
 			"each source is the only one that values and real time allow")
 	}
 	var listed []int32
-	for w := a.unplaced.byEnd.first(); w != a.unplaced.byEnd.head; w = a.unplaced.byEnd.next[w] {
+	for w := a.unplaced.byEnd.First(); w != a.unplaced.byEnd.End; w = a.unplaced.byEnd.Next(w) {
 		listed = append(listed, w)
 	}
 	isPlaced := func(w int32) bool { return slices.Contains(a.placed, w) }

@@ -174,10 +174,7 @@ func decideGrowing(p *Problem) Answer {
 func (g *growingSet) try(x int32) {
 	list, lists := g.List[x]
 	k := g.Member[x]
-	ownCheck := int32(0) // 1 if x itself is counted in absenceChecksLeft
-	if g.findsAbsent(x) {
-		ownCheck = 1
-	}
+	ownCheck := int32(algo.OneIf(g.findsAbsent(x))) // x itself is then counted in absenceChecksLeft
 	enters := g.adds(x) && !g.present[k]
 	switch {
 	case lists && int32(len(list)) != g.size:

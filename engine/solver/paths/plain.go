@@ -12,10 +12,7 @@ import (
 // the places of their writes in the order of the operations.
 func (r *register) plainBlocks() *blocks {
 	b := &blocks{register: r, chain: make([]int32, r.v.N), start: r.readsInitial}
-	count := int32(0)
-	if b.start {
-		count = 1
-	}
+	count := int32(algo.OneIf(b.start))
 	for _, x := range r.rank {
 		chain := int32(-1)
 		if r.live[x] {

@@ -75,10 +75,7 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 			return
 		}
 		if marks[i] |= m; marks[i] == added|seen {
-			k := 0
-			if q.bag.take[i] < 0 {
-				k = 1
-			}
+			k := algo.OneIf(q.bag.take[i] < 0)
 			ready[k] = append(ready[k], i)
 		}
 	}
@@ -105,10 +102,7 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 		if second == n || q.fronts[first].maxIn <= q.fronts[q.byOut[second]].minOut {
 			mark(first, seen) // its own operations do not stand in its way
 		}
-		k := 0
-		if len(ready[0]) == 0 {
-			k = 1
-		}
+		k := algo.OneIf(len(ready[0]) == 0)
 		if len(ready[k]) == 0 {
 			items := algo.SortedSet([]int32{q.byLo[lo], first, q.byOut[second]})
 			q.assertExcludeEachOther(items)

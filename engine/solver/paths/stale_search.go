@@ -63,8 +63,8 @@ type staleSearch struct {
 	line   []int32 // writes placed, the initial value first
 	tight  []bool  // by place: rule 2 asks that all of its window is needed
 	placed []bool
-	left   ring // by due
-	open   ring // those of left that may come before all of left, but for what ties them
+	left   algo.Ring // by due
+	open   algo.Ring // those of left that may come before all of left, but for what ties them
 	byIn   []int32
 	opened int // of byIn
 	frames []staleFrame
@@ -88,27 +88,22 @@ const maxStale = 500_000
 
 func newStaleSearch(s *stale) *staleSearch {
 	n := len(s.writes) - 1
-	f := &staleSearch{stale: s, placed: make([]bool, n), left: newRing(n), open: newRing(n), byIn: algo.Identity(n),
+	f := &staleSearch{stale: s, placed: make([]bool, n), byIn: algo.Identity(n),
+		left: algo.NewRing(n, algo.Identity(n)), open: algo.NewRing(n, nil),
 		first: make([]int64, s.k+1), memo: map[string]struct{}{}, best: -1}
-	in := make([]int64, n)
-	for i := range int32(n) {
-		f.left.append(i)
-		in[i] = s.writes[i].in
-	}
-	order.SortBy(f.byIn, in)
+	order.SortBy(f.byIn, algo.Map(s.writes, func(w staleWrite) int64 { return w.in }))
 	f.line, f.tight = append(f.line, int32(n)), append(f.tight, false)
 	return f
 }
 
 // run returns Unknown where it tried too much.
 func (f *staleSearch) run() spec.Kind {
-	n := int32(len(f.placed))
-	for !f.left.empty() {
+	for f.left.First() != f.left.End {
 		if f.p.Budget.Check(); len(f.memo) > maxStale {
 			return spec.Unknown
 		}
 		if len(f.line) > f.best {
-			f.best, f.at = len(f.line), f.left.next[n]
+			f.best, f.at = len(f.line), f.left.First()
 		}
 		f.enter()
 		if !f.advance() {
@@ -135,7 +130,7 @@ func (f *staleSearch) enter() {
 	fr := staleFrame{next: len(f.pool), first: len(f.pool), opened: f.opened, length: len(f.line)}
 	due := f.due()
 	for ; f.opened < len(f.byIn) && f.writes[f.byIn[f.opened]].in <= due; f.opened++ {
-		f.open.append(f.byIn[f.opened])
+		f.open.Append(f.byIn[f.opened])
 	}
 	last := f.line[len(f.line)-1]
 	if next := f.writes[last].next; next >= 0 {
@@ -149,7 +144,7 @@ func (f *staleSearch) enter() {
 
 // due is the least due that is left.
 func (f *staleSearch) due() int64 {
-	if x := f.left.next[len(f.placed)]; int(x) < len(f.placed) {
+	if x := f.left.First(); x != f.left.End {
 		return f.writes[x].due
 	}
 	return math.MaxInt64
@@ -159,7 +154,7 @@ func (f *staleSearch) due() int64 {
 // is due before counts as none.
 func (f *staleSearch) candidates(due int64) {
 	first := len(f.pool)
-	for x := f.open.next[len(f.placed)]; int(x) < len(f.placed); x = f.open.next[x] {
+	for x := f.open.First(); x != f.open.End; x = f.open.Next(x) {
 		if f.writes[x].source < 0 {
 			f.pool = append(f.pool, x)
 		}
@@ -200,7 +195,7 @@ func (f *staleSearch) advance() bool {
 		}
 		for f.opened > fr.opened {
 			f.opened--
-			f.open.remove(f.byIn[f.opened])
+			f.open.Remove(f.byIn[f.opened])
 		}
 		f.pool = f.pool[:fr.first]
 		f.frames = f.frames[:len(f.frames)-1]
@@ -212,9 +207,8 @@ func (f *staleSearch) advance() bool {
 // what is due before the hold of one of the last k-1 writes, or of x, still has
 // room in its window.
 func (f *staleSearch) may(x int32) bool {
-	head := int32(len(f.placed))
 	d, n := f.first[:0], len(f.line)
-	for y := f.left.next[head]; y < head && len(d) < f.k; y = f.left.next[y] {
+	for y := f.left.First(); y != f.left.End && len(d) < f.k; y = f.left.Next(y) {
 		if y != x {
 			d = append(d, f.writes[y].due)
 		}
@@ -240,8 +234,8 @@ func (f *staleSearch) place(x int32) {
 	f.tight = append(f.tight, free && x < last && len(f.line) > 1)
 	f.line = append(f.line, x)
 	f.placed[x] = true
-	f.left.remove(x)
-	f.open.remove(x)
+	f.left.Remove(x)
+	f.open.Remove(x)
 }
 
 // free reports whether a write is tied to no other.
@@ -252,14 +246,14 @@ func (f *staleSearch) unplace() {
 	x := f.line[last]
 	f.line, f.tight = f.line[:last], f.tight[:last]
 	f.placed[x] = false
-	f.open.restore(x)
-	f.left.restore(x)
+	f.open.Restore(x)
+	f.left.Restore(x)
 }
 
 // fresh reports whether the configuration was not met before, and notes it: the
 // first write that is left, those placed that are due later, and the holds.
 func (f *staleSearch) fresh() bool {
-	head := f.left.next[len(f.placed)]
+	head := f.left.First()
 	k := binary.AppendUvarint(f.key[:0], uint64(head))
 	for x, early := head+1, len(f.line)-1-int(head); early > 0; x++ {
 		if f.placed[x] {
@@ -282,25 +276,3 @@ func (f *staleSearch) fresh() bool {
 	f.memo[string(k)] = struct{}{}
 	return true
 }
-
-// ring is a list of numbers below n, from which what was removed last can be put
-// back (Knuth, "Dancing Links", 2000). The place n is its head.
-type ring struct{ next, before []int32 }
-
-func newRing(n int) ring {
-	r := ring{make([]int32, n+1), make([]int32, n+1)}
-	r.next[n], r.before[n] = int32(n), int32(n)
-	return r
-}
-
-func (r *ring) empty() bool { return int(r.next[len(r.next)-1]) == len(r.next)-1 }
-
-func (r *ring) append(x int32) {
-	head := int32(len(r.next) - 1)
-	r.next[x], r.before[x] = head, r.before[head]
-	r.next[r.before[head]], r.before[head] = x, x
-}
-
-func (r *ring) remove(x int32) { r.next[r.before[x]], r.before[r.next[x]] = r.next[x], r.before[x] }
-
-func (r *ring) restore(x int32) { r.next[r.before[x]], r.before[r.next[x]] = x, x }

@@ -73,14 +73,7 @@ func (s *storeHistory) applyHardOrder() *spec.Proof {
 			continue
 		}
 		// A clock orders only the operations within one group, such as one client's session.
-		groups := map[int32][]int32{}
-		for x := range int32(len(s.ops)) {
-			if group := c.GroupOf(x); group >= 0 {
-				groups[group] = append(groups[group], x)
-			}
-		}
-		for _, group := range algo.SortedKeys(groups) {
-			byIn := groups[group]
+		for _, byIn := range algo.Partition(len(s.ops), c.GroupOf) {
 			// Only completed operations precede others, and only if their interval is not inverted.
 			byOut := slices.DeleteFunc(slices.Clone(byIn), func(x int32) bool {
 				return s.Rules.View.Info[x] || c.Out[x] < c.In[x]

@@ -10,6 +10,7 @@ import (
 	"sort"
 
 	"pinyon/engine/solver/internal/turn"
+	"pinyon/internal/algo"
 )
 
 // pendingClass holds the pending operations that have the same description. They differ only in how
@@ -209,10 +210,7 @@ func (s *search) whyIllegal(w *opCase, x int32) *deadEnd {
 		// Too many keys are absent (0), or too many exist (1). The count stays wrong while those
 		// keys stay so.
 		c := w.counts[i]
-		excess := int64(0)
-		if s.countExisting(c) > c.n {
-			excess = 1
-		}
+		excess := int64(algo.OneIf(s.countExisting(c) > c.n))
 		for _, k := range c.keys {
 			if s.keyStates[k][exists] == excess {
 				end.conditions = append(end.conditions, fieldEquals(k, exists, excess, x))

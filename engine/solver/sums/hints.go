@@ -83,25 +83,13 @@ func newNumberLine(hint *order.Clock, pending []bool) *numberLine {
 
 // margin returns how far beyond the point of x its predecessors end and its successors start. If x shares its point,
 // they may come before or after the other operations there, so they must overlap the point.
-func (l *numberLine) margin(x int32) int64 {
-	if l.alone[x] {
-		return 1
-	}
-	return 0
-}
+func (l *numberLine) margin(x int32) int64 { return int64(algo.OneIf(l.alone[x])) }
 
 // narrow shortens the interval of each operation without the hint: it starts no earlier than its predecessors by the
 // clock c, and ends no later than its successors.
 func (l *numberLine) narrow(c *order.Clock) {
 	// A clock orders only operations of the same group, such as one client's session, and none in a negative group.
-	groups := map[int32][]int32{}
-	for x := range int32(len(l.In)) {
-		if group := c.GroupOf(x); group >= 0 {
-			groups[group] = append(groups[group], x)
-		}
-	}
-	// The groups share no operation, so their order does not matter.
-	for _, byIn := range groups {
+	for _, byIn := range algo.Partition(len(l.In), c.GroupOf) {
 		byOut := slices.DeleteFunc(slices.Clone(byIn), func(x int32) bool { return l.pending[x] })
 		order.SortBy(byIn, c.In)
 		order.SortBy(byOut, c.Out)

@@ -152,22 +152,14 @@ func (g *graph) linkHard(r order.Relation, heads []int32) bool {
 		}
 		return true
 	case *order.Clock:
-		groups := map[int32][]int32{}
 		for x := range r.In {
-			group := int32(0)
-			if r.Within != nil {
-				group = r.Within[x]
-			}
 			// linkClock would put this transaction before itself.
 			if r.Out[x] < r.In[x] {
 				return false
 			}
-			if group >= 0 {
-				groups[group] = append(groups[group], int32(x))
-			}
 		}
-		for _, group := range algo.SortedKeys(groups) {
-			g.linkClock(r, groups[group], heads)
+		for _, group := range algo.Partition(len(r.In), r.GroupOf) {
+			g.linkClock(r, group, heads)
 		}
 		return true
 	}

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // anyValue is the value of a cell of which nothing is known.
@@ -131,7 +132,7 @@ var memberActions = map[spec.MemberKind][]action{
 // memberCells returns a cell for each member of a set, and the operations that read the whole set.
 func memberCells(m *spec.Memberships) (cells []*cell, listings []int32) {
 	for _, isPresent := range m.Start {
-		cells = append(cells, &cell{content: member{}, initial: int64(count(isPresent))})
+		cells = append(cells, &cell{content: member{}, initial: int64(algo.OneIf(isPresent))})
 	}
 	for op := range int32(len(m.Kind)) {
 		list, isListing := m.List[op]

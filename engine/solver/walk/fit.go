@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // Fit returns the operations of witness, which obeys the hard order of r, in an order in which each pending write has a
@@ -55,7 +56,7 @@ func Fit(r *order.Rules, log *order.Log, witness, occupying []int32) []int32 {
 	// Of the operations with one cursor, the write that has filled that position comes first.
 	times := make([]int64, v.N)
 	for _, op := range fitted {
-		times[op] = 2*f.cursors[op] - int64(count(log.Need(op).IsForFreePosition()))
+		times[op] = 2*f.cursors[op] - int64(algo.OneIf(log.Need(op).IsForFreePosition()))
 	}
 	order.SortBy(fitted, times) // stable
 	return fitted

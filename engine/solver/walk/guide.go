@@ -44,7 +44,7 @@ type guide struct {
 func newGuide(m *mover) *guide {
 	g := &guide{mover: m, progress: make([]int32, len(m.released)), firstCost: make([]int32, 0, len(m.released))}
 	for stage := 1; stage < len(m.released); stage++ {
-		g.progress[stage] = g.progress[stage-1] + int32(count(m.released[stage] > m.released[stage-1]))
+		g.progress[stage] = g.progress[stage-1] + int32(algo.OneIf(m.released[stage] > m.released[stage-1]))
 	}
 	if len(m.backbone) == 0 {
 		g.usualDelay = 1
@@ -88,11 +88,11 @@ func (g *guide) likelyRoom(c *configuration) int64 {
 	if target < 0 {
 		return afterLog
 	}
-	return g.bounds.high[target] - c.cursor - int64(count(g.seemsToOccupy(target)))
+	return g.bounds.high[target] - c.cursor - int64(algo.OneIf(g.seemsToOccupy(target)))
 }
 
 // leastCost returns the least that a choice other than the target can cost.
-func (g *guide) leastCost() int32 { return int32(count(g != nil)) }
+func (g *guide) leastCost() int32 { return int32(algo.OneIf(g != nil)) }
 
 // costOfTarget returns the cost of placing the target of c next, which leaves the free positions before it empty.
 func (g *guide) costOfTarget(c *configuration) int32 {

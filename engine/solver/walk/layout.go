@@ -47,9 +47,9 @@ func SortingClock(r *order.Rules) (best *order.Clock) {
 		for op := range int32(v.N) {
 			isSorted := sorts(clock, group, v, op)
 			isWrite := !v.Info[op] && !isRead(v, op)
-			sorted += count(isSorted)
-			writes += count(isWrite)
-			sortedWrites += count(isSorted && isWrite)
+			sorted += algo.OneIf(isSorted)
+			writes += algo.OneIf(isWrite)
+			sortedWrites += algo.OneIf(isSorted && isWrite)
 		}
 		if sorted > mostSorted && 2*sortedWrites >= writes {
 			best = clock
@@ -57,13 +57,6 @@ func SortingClock(r *order.Rules) (best *order.Clock) {
 		}
 	}
 	return best
-}
-
-func count(holds bool) int {
-	if holds {
-		return 1
-	}
-	return 0
 }
 
 func isRead(v *history.View, op int32) bool { return v.Read != nil && v.Read[op] }

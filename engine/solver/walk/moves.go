@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/joint"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // configuration is a legal order of some operations, and all that its continuations depend on.
@@ -26,7 +27,7 @@ type configuration struct {
 }
 
 // spent measures how much of the log c has used up, in half positions. An open position counts as one half.
-func (c *configuration) spent() int64 { return 2*c.cursor - int64(count(c.isOpen)) }
+func (c *configuration) spent() int64 { return 2*c.cursor - int64(algo.OneIf(c.isOpen)) }
 
 // hasPassed reports whether c has left nothing of the positions up to the given cursor.
 func (c *configuration) hasPassed(cursor int64) bool { return c.spent() >= 2*cursor }

@@ -93,7 +93,7 @@ func (s *sweep) arrange() {
 			s.uncalled = append(s.uncalled, v)
 		}
 	}
-	place := func(v visit) int64 { return 2*s.log.Position[v.op()] - int64(count(v.writes())) }
+	place := func(v visit) int64 { return 2*s.log.Position[v.op()] - int64(algo.OneIf(v.writes())) }
 	algo.SortFunc(numbered, func(a, b visit) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(s.rank[a.op()], s.rank[b.op()]))
 	})
@@ -123,7 +123,7 @@ func (s *sweep) isBefore(a, b visit) bool {
 
 // leastCursor returns the least cursor of an operation that v can precede.
 func (s *sweep) leastCursor(v visit) int64 {
-	return s.limits.low[v.op()] + int64(count(s.need(v.op()) == order.NeedsAny))
+	return s.limits.low[v.op()] + int64(algo.OneIf(s.need(v.op()) == order.NeedsAny))
 }
 
 // run returns the proof for the first impossible result, or nil.
@@ -165,7 +165,7 @@ func (s *sweep) roomBefore(v visit, cursor int64) int64 {
 	}
 	writes := slices.DeleteFunc(slices.Clone(v), func(u use) bool { return u.verb == finds })
 	alwaysChanges := len(writes) == 1 && (s.isContainer() || writes[0].verb == adds && writes[0].arg != 0)
-	return room - int64(count(alwaysChanges))
+	return room - int64(algo.OneIf(alwaysChanges))
 }
 
 // callUpTo makes inGaps and loose the writes that can happen between two cursors. It reports false if the sweep cannot
