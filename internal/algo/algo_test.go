@@ -203,3 +203,34 @@ func TestListHelpersKeepTheOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestRingUndoesRemovals(t *testing.T) {
+	r := NewRing(5, []int32{3, 0, 4})
+	expect := func(want ...int32) {
+		t.Helper()
+		var got []int32
+		for x := r.First(); x != r.End; x = r.Next(x) {
+			got = append(got, x)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the list is %v, want %v", got, want)
+		}
+	}
+	r.Remove(0)
+	r.Remove(1) // it was never in the list
+	r.Remove(3)
+	expect(4)
+	r.Restore(3)
+	r.Restore(1)
+	r.Restore(0)
+	r.Append(2)
+	expect(3, 0, 4, 2)
+}
+
+func TestPartition(t *testing.T) {
+	groups := []int32{1 << 30, -1, 7, 1 << 30, 7}
+	got := Partition(len(groups), func(x int32) int32 { return groups[x] })
+	if want := [][]int32{{2, 4}, {0, 3}}; !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -95,12 +95,8 @@ func (k *key) firstImpossibleSum(t *spec.Tallies, adds []int32) (culprit int32, 
 
 // byReturn lists the operations that pass a test, in the order of their returns. In that order, each read may have seen
 // all the adds that the one before it may have seen.
-func (k *key) byReturn(test func(x int32) bool) (ops []int32) {
-	for x := range int32(k.view.N) {
-		if test(x) {
-			ops = append(ops, x)
-		}
-	}
+func (k *key) byReturn(test func(x int32) bool) []int32 {
+	ops := algo.Filter(k.view.Positions(), test)
 	algo.Sort32StableFunc(ops, func(a, b int32) int { return cmp.Compare(k.view.Ret[a], k.view.Ret[b]) })
 	return ops
 }

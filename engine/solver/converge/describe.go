@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -224,11 +225,6 @@ func (k *key) lacksInitialElement(elements []*register, members *spec.Membership
 }
 
 // updates lists the operations that do not only ask.
-func (k *key) updates() (ops []int32) {
-	for x := range int32(k.view.N) {
-		if !k.onlyAsks(x) {
-			ops = append(ops, x)
-		}
-	}
-	return ops
+func (k *key) updates() []int32 {
+	return algo.Filter(k.view.Positions(), func(x int32) bool { return !k.onlyAsks(x) })
 }

@@ -101,10 +101,7 @@ func (s *Search) rankChoices(n *node) {
 	algo.SortStableFunc(list, func(a, b choice) int {
 		return cmp.Or(a.class-b.class, cmp.Compare(a.time, b.time), cmp.Compare(s.Out[a.op], s.Out[b.op]))
 	})
-	n.choices = make([]int32, len(list))
-	for i, c := range list {
-		n.choices[i] = c.op
-	}
+	n.choices = algo.Map(list, func(c choice) int32 { return c.op })
 	// This count serves to estimate memory.
 	s.choiceCount += int64(len(list))
 	// Only the spares that were called by the return of the due operation can come next.

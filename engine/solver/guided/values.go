@@ -80,12 +80,9 @@ func (d *dictionary) buildIndex() {
 	if d.byWords {
 		return // words are looked up in the maps
 	}
-	for text := range d.strings {
-		d.sorted = append(d.sorted, text)
-		d.isFirstByte[text[0]] = true
-	}
-	algo.SortFunc(d.sorted, strings.Compare)
+	d.sorted = algo.SortedKeys(d.strings)
 	for i, text := range d.sorted {
+		d.isFirstByte[text[0]] = true
 		d.numbers = append(d.numbers, d.strings[text])
 		d.longestPrefix = append(d.longestPrefix, d.findPrefix(int32(i-1), text))
 	}

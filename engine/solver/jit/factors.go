@@ -5,6 +5,7 @@ package jit
 import (
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/ondemand"
 )
 
@@ -234,10 +235,7 @@ func (s *variableSet) add(v variable) bool {
 	s.list = append(s.list, v)
 	s.mask |= bitOf(v)
 	if len(s.list) == maxScanned {
-		s.index = map[variable]bool{}
-		for _, member := range s.list {
-			s.index[member] = true
-		}
+		s.index = algo.Set(s.list)
 	} else if s.index != nil {
 		s.index[v] = true
 	}

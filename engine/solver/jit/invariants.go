@@ -72,10 +72,7 @@ func (s *Search) assertPrecedes(y, x rank) {
 	if !invariant.Enabled {
 		return
 	}
-	precedes := false
-	for _, c := range s.Clocks {
-		precedes = precedes || c.Precedes(s.opAt[y], s.opAt[x])
-	}
+	precedes := slices.ContainsFunc(s.Clocks, func(c Clock) bool { return c.Precedes(s.opAt[y], s.opAt[x]) })
 	invariant.Assert(precedes, "a pending operation loses its chance only to a successor")
 }
 

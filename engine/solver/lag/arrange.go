@@ -48,18 +48,13 @@ type unplacedWrites struct {
 }
 
 func (k *Key) newUnplaced() *unplacedWrites {
-	u := &unplacedWrites{
+	return &unplacedWrites{
 		key:     k,
 		byEnd:   algo.NewRing(k.view.N, k.completedUpdates),
-		ends:    make([]int64, len(k.completedUpdates)),
-		rank:    make([]int32, k.view.N),
+		ends:    algo.Map(k.completedUpdates, func(w int32) int64 { return k.end[w] }),
+		rank:    order.Places(k.completedUpdates, k.view.N),
 		removed: make(algo.Sums, len(k.completedUpdates)),
 	}
-	for i, w := range k.completedUpdates {
-		u.ends[i] = k.end[w]
-		u.rank[w] = int32(i)
-	}
-	return u
 }
 
 func (u *unplacedWrites) remove(w int32) {

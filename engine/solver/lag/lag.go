@@ -407,14 +407,8 @@ func (k *Key) measureVersions(l writeIndex) {
 	k.staleIndexes = append(k.staleIndexes, l)
 	queries := algo.Identity(len(l.stale))
 	entering := algo.Identity(len(l.writes))
-	calls := make([]int64, len(queries))
-	ends := make([]int64, len(entering))
-	for i, q := range l.stale {
-		calls[i] = k.begin[q.read]
-	}
-	for i, w := range l.writes {
-		ends[i] = k.end[w]
-	}
+	calls := algo.Map(l.stale, func(q readQuery) int64 { return k.begin[q.read] })
+	ends := algo.Map(l.writes, func(w int32) int64 { return k.end[w] })
 	order.SortBy(queries, calls)
 	order.SortBy(entering, ends)
 	sums := make(algo.Sums, len(entering))
@@ -429,7 +423,7 @@ func (k *Key) measureVersions(l writeIndex) {
 }
 
 // missedWrites lists the writes that a read certainly missed, in the order of their returns.
-func (k *Key) missedWrites(read int32) (writes []int32) {
+func (k *Key) missedWrites(read int32) []int32 {
 	isMissed := make([]bool, k.view.N)
 	for _, l := range k.staleIndexes {
 		for _, q := range l.stale {
@@ -441,12 +435,7 @@ func (k *Key) missedWrites(read int32) (writes []int32) {
 			}
 		}
 	}
-	for _, w := range k.completedUpdates {
-		if isMissed[w] {
-			writes = append(writes, w)
-		}
-	}
-	return writes
+	return algo.Filter(k.completedUpdates, func(w int32) bool { return isMissed[w] })
 }
 
 // greatestLag returns the greatest lag in time and the greatest lag in versions, which may be of

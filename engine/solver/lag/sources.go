@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/turn"
+	"pinyon/internal/algo"
 )
 
 // sources says which write each operation read from, and what that demands of the order of the
@@ -82,11 +83,7 @@ func (k *Key) findSources(b budget.Budget, sourceOf []int32) *sources {
 		s.followHints(b)
 		order.SortBy(s.reads, k.hint.In)
 	}
-	for x := range int32(n) {
-		if s.tookEffect[x] {
-			s.writes = append(s.writes, x)
-		}
-	}
+	s.writes = algo.Filter(k.view.Positions(), func(x int32) bool { return s.tookEffect[x] })
 	order.SortBy(s.writes, k.begin)
 	s.followSessions()
 	for _, r := range s.reads {

@@ -18,14 +18,13 @@ import (
 func (a *aside) spread(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	for range mostMoved {
 		a.budget.Check()
-		next := line
-		if whole, next = a.spreadOn(line, h, key, write, initial); whole != nil {
+		whole, line = a.spreadOn(line, h, key, write, initial)
+		if whole != nil {
 			return whole, ""
 		}
-		if next == nil {
+		if line == nil {
 			break
 		}
-		line = next
 	}
 	return nil, misplaced
 }
@@ -138,19 +137,16 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 	for _, c := range h.clocks {
 		s.clocks = append(s.clocks, s.span(c))
 	}
-	for _, d := range a.spare {
-		if _, used := s.place[d]; !used {
-			s.free = append(s.free, d)
-		}
-	}
+	s.free = algo.Filter(a.spare, func(d int32) bool {
+		_, used := s.place[d]
+		return !used
+	})
 	first := make(map[int32]int, len(s.free))
 	for _, d := range s.free {
 		first[d] = s.from(d)
 	}
 	algo.Sort32StableFunc(s.free, func(x, y int32) int { return cmp.Compare(first[x], first[y]) })
-	for _, d := range s.free {
-		s.starts = append(s.starts, first[d])
-	}
+	s.starts = algo.Map(s.free, func(d int32) int { return first[d] })
 	return s
 }
 

@@ -152,9 +152,7 @@ func (b *blocks) backOn(c *order.Clock) (bad []int32) {
 				}
 			}
 			for _, x := range ops[begin:end] {
-				if y := least.get(x); y < 0 || c.Out[x] < c.Out[y] {
-					least.set(x, x)
-				}
+				least.offer(x)
 			}
 			end = begin
 		}
@@ -186,8 +184,10 @@ func (g *byGroup) get(x int32) int32 {
 	return g.op[k]
 }
 
-func (g *byGroup) set(x, op int32) {
-	if k := g.clock.GroupOf(x); k >= 0 {
-		g.op[k], g.round[k] = op, g.now
+// offer keeps x for its group, unless the operation kept there has no greater Out.
+func (g *byGroup) offer(x int32) {
+	k := g.clock.GroupOf(x)
+	if k >= 0 && (g.round[k] != g.now || g.clock.Out[x] < g.clock.Out[g.op[k]]) {
+		g.op[k], g.round[k] = x, g.now
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // container is the path of one discipline: what takes, peeks and observations
@@ -65,7 +66,7 @@ func (c *container) decideUnique(p *Problem) Answer {
 		switch {
 		case bad == nil:
 			if whole := b.fill(line); whole != nil {
-				return p.accept(b.translate(whole))
+				return accept(b.translate(whole))
 			}
 			if b.by == nil {
 				b.share(line)
@@ -125,13 +126,8 @@ func (b *bag) share(line []int32) {
 }
 
 // suspects are the items that were added and that nobody took.
-func (b *bag) suspects() (items []int32) {
-	for i := range b.add {
-		if b.add[i] >= 0 && !b.gone(int32(i)) {
-			items = append(items, int32(i))
-		}
-	}
-	return items
+func (b *bag) suspects() []int32 {
+	return algo.Filter(algo.Identity(b.items()), func(i int32) bool { return b.add[i] >= 0 && !b.gone(i) })
 }
 
 // fill puts takes without an answer where items leave that nobody took; at the

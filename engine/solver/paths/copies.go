@@ -74,7 +74,7 @@ func (c *container) decide(p *Problem) Answer {
 		switch a = c.decideUnique(&unique); a.Kind {
 		case spec.Consistent:
 			// The witness is checked with the recorded elements, on a plain container and on the model.
-			return p.accept(a.Witness)
+			return accept(a.Witness)
 		case spec.Violation:
 			if a, done := k.rematch(a.Core); done {
 				return a

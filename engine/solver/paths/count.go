@@ -41,11 +41,7 @@ import (
 var Counter = &Path{"counter", counterApplies, decideCounter}
 
 func counterApplies(p *Problem) (ok bool, reason string) {
-	e := p.can().Effects
-	if e == nil {
-		return false, ""
-	}
-	if p.tallies == nil {
+	if e := p.can().Effects; e != nil && p.tallies == nil {
 		p.tallies = e.Tallies()
 	}
 	if p.tallies == nil {
@@ -99,7 +95,7 @@ func decideCounter(p *Problem) Answer {
 	if bad != nil {
 		return c.refute(bad)
 	}
-	return p.accept(p.withIdle(line, c.idle))
+	return accept(p.withIdle(line, c.idle))
 }
 
 // clash is a violation in words, of the operations at which it was seen.

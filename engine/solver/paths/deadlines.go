@@ -211,7 +211,7 @@ func searchMembers(p *Problem, ends []int64) Answer {
 			m.place(ops[i], slot)
 		}
 	}
-	return p.accept(m.merged())
+	return accept(m.merged())
 }
 
 // newJIT returns the JIT search of one member, which names each operation by its index in ops.

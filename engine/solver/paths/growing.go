@@ -115,11 +115,7 @@ func newGrowingSet(p *Problem) *growingSet {
 			g.absenceChecksLeft[m.Member[x]]++
 		}
 	}
-	for _, present := range m.Start {
-		if present {
-			g.size++
-		}
-	}
+	g.size = int32(algo.Count(m.Start, func(present bool) bool { return present }))
 	return g
 }
 
@@ -166,7 +162,7 @@ func decideGrowing(p *Problem) Answer {
 			return convicts(g.deadlock(due), false, words) // not self-contained
 		}
 	}
-	return p.accept(g.linearization)
+	return accept(g.linearization)
 }
 
 // try places x, which hard order allows to come next, or makes it wait for a condition. A pending add of an

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -40,7 +41,7 @@ func decideLog(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.accept(l.line())
+	return accept(l.line())
 }
 
 // logged is the state of Log. Operations are positions in the View.
@@ -190,6 +191,24 @@ func (l *entries) own() {
 	}
 }
 
+// unseen returns the appends whose position nobody saw, sorted by a key and then by operation.
+func (l *entries) unseen(key []int64) (completed, pending []int32) {
+	for value, x := range l.add {
+		switch {
+		case x < 0 || l.position[value] >= 0:
+		case l.info[x]:
+			pending = append(pending, x)
+		default:
+			completed = append(completed, x)
+		}
+	}
+	for _, list := range [][]int32{completed, pending} {
+		algo.Sort32(list)
+		order.SortBy(list, key)
+	}
+	return completed, pending
+}
+
 // sooner is the operation of two that must be over first; -1 stands for none.
 func (l *logged) sooner(x, y int32) int32 {
 	if x < 0 || y >= 0 && l.slots.out[y] < l.slots.out[x] {
@@ -245,22 +264,8 @@ type waiting struct {
 
 func (l *logged) waiting() *waiting {
 	w := &waiting{logged: l, placed: make([]bool, len(l.bag.ops))}
-	ins, outs := filled(len(l.bag.ops), l.end), filled(len(l.bag.ops), l.end)
-	lost := filled(len(l.bag.ops), l.end)
-	answered, unanswered := 0, 0
-	for x, op := range l.add {
-		switch {
-		case op < 0 || l.position[x] >= 0:
-		case l.info[op]:
-			lost[op] = l.slots.in[op]
-			unanswered++
-		default:
-			ins[op], outs[op] = l.slots.in[op], l.slots.out[op]
-			answered++
-		}
-	}
-	w.byIn, w.byOut = ordered(ins, l.end)[:answered], ordered(outs, l.end)[:answered]
-	w.lost = ordered(lost, l.end)[:unanswered]
+	w.byIn, w.lost = l.unseen(l.bag.in)
+	w.byOut, _ = l.unseen(l.bag.out)
 	return w
 }
 
@@ -307,10 +312,7 @@ func (l *logged) line() (line []int32) {
 		after[k] = int32(max(int64(n), v.least))
 	}
 	bySlot := ordered(slot, l.end)
-	places := make([]int32, len(bySlot))
-	for k, v := range bySlot {
-		places[k] = after[v]
-	}
+	places := algo.Map(bySlot, func(v int32) int32 { return after[v] })
 	next := 0
 	for _, k := range ordered(places, int32(len(l.order))) {
 		for ; next < int(places[k]); next++ {

@@ -57,7 +57,7 @@ func decideOrderedLog(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.accept(l.line())
+	return accept(l.line())
 }
 
 // orderedLog is the state of OrderedLog.
@@ -115,7 +115,7 @@ func (l *orderedLog) seen(x int32) bool {
 
 // fill gives every position an append.
 func (l *orderedLog) fill() {
-	jobs, fillers := l.unseen()
+	jobs, fillers := l.unseen(l.Least)
 	last := int64(-1) // the last position that must be filled
 	for _, at := range l.position {
 		last = max(last, at)
@@ -148,24 +148,6 @@ func (l *orderedLog) fill() {
 		}
 		l.order = append(l.order, x)
 	}
-}
-
-// unseen are the appends whose position nobody saw, by release: those with an
-// answer, and those without.
-func (l *orderedLog) unseen() (jobs, fillers []int32) {
-	for value, x := range l.add {
-		switch {
-		case x < 0 || l.position[value] >= 0:
-		case l.info[x]:
-			fillers = append(fillers, x)
-		default:
-			jobs = append(jobs, x)
-		}
-	}
-	for _, list := range [][]int32{jobs, fillers} {
-		algo.Sort32Func(list, func(a, b int32) int { return cmp.Or(cmp.Compare(l.Least[a], l.Least[b]), cmp.Compare(a, b)) })
-	}
-	return jobs, fillers
 }
 
 // crowd are x and the appends that had to come before its deadline too.

@@ -75,7 +75,7 @@ func decideManyKeys(p *Problem) Answer {
 	verdict := k.serialize(p, k.v.Positions(), explain)
 	switch verdict.Kind {
 	case spec.Consistent:
-		return k.accept(k.onlyLive(verdict.Witness))
+		return k.accept(k.onlyLive(verdict.Witness), func(key int32) int32 { return k.initial[key] })
 	case spec.Violation:
 		// withSources adds the sources of the reads among the operations, and refuted (many_proof.go) makes a
 		// counterexample of them.
@@ -155,17 +155,6 @@ func (k *keyed) transactions(ops []int32) *spec.CellUses {
 		}
 	}
 	return uses
-}
-
-// accept turns an order of the live operations into a pass. It first inserts the operations that only exclude a
-// value, such as a refused compare-and-set, at places where their key holds another value.
-func (k *keyed) accept(linearization []int32) Answer {
-	initialOf := func(key int32) int32 { return k.initial[key] }
-	linearization, why := k.aside.putBack(linearization, &k.hard, k.v.Key, k.write, initialOf)
-	if why != "" {
-		return cannotTell(why)
-	}
-	return k.p.accept(linearization)
 }
 
 // refuse returns the violation for a read x that has no possible source. Its counterexample is x with all writes of

@@ -2,7 +2,6 @@ package paths
 
 import (
 	"slices"
-	"sort"
 
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
@@ -20,8 +19,27 @@ type keyWriters struct {
 // and the greatest In of each and those before it. A write whose Out is less
 // than that of the writes that precede a read was overwritten before the read.
 type pastWrites struct {
-	ops    []int32
+	outs   []int64
 	latest []int32
+}
+
+// add appends the write x. None of those so far may have a greater Out on c.
+func (p *pastWrites) add(c *order.Clock, x int32) {
+	latest := x
+	if n := len(p.latest); n > 0 && c.In[p.latest[n-1]] > c.In[x] {
+		latest = p.latest[n-1]
+	}
+	p.outs = append(p.outs, c.Out[x])
+	p.latest = append(p.latest, latest)
+}
+
+// latestBefore returns the write with the greatest In among those whose Out is less than in, or -1.
+func (p *pastWrites) latestBefore(in int64) int32 {
+	n, _ := slices.BinarySearch(p.outs, in)
+	if n == 0 {
+		return -1
+	}
+	return p.latest[n-1]
 }
 
 func pairKey(a, b int32) uint64 { return uint64(uint32(a))<<32 | uint64(uint32(b)) }
@@ -97,18 +115,11 @@ func (w *keyWriters) overwritten(y, x int32) bool {
 // on a clock; -1: none does.
 func (w *keyWriters) over(clock int, x int32) int32 {
 	c := w.hard.clocks[clock]
-	if c.GroupOf(x) < 0 {
-		return -1
-	}
 	p := w.past[clock][pairKey(w.v.Key[x], c.GroupOf(x))]
 	if p == nil {
 		return -1
 	}
-	at := sort.Search(len(p.ops), func(i int) bool { return c.Out[p.ops[i]] >= c.In[x] })
-	if at == 0 {
-		return -1
-	}
-	return p.latest[at-1]
+	return p.latestBefore(c.In[x])
 }
 
 func (w *keyWriters) sortPast() {
@@ -125,16 +136,10 @@ func (w *keyWriters) sortPast() {
 				continue
 			}
 			at := pairKey(w.v.Key[x], c.GroupOf(x))
-			p := w.past[i][at]
-			if p == nil {
-				p = &pastWrites{}
-				w.past[i][at] = p
+			if w.past[i][at] == nil {
+				w.past[i][at] = &pastWrites{}
 			}
-			latest := x
-			if n := len(p.latest); n > 0 && c.In[p.latest[n-1]] > c.In[x] {
-				latest = p.latest[n-1]
-			}
-			p.ops, p.latest = append(p.ops, x), append(p.latest, latest)
+			w.past[i][at].add(c, x)
 		}
 	}
 }

@@ -70,7 +70,7 @@ func decideMembers(p *Problem) Answer {
 	if blind {
 		return cannotTell("an operation with an unknown result changes an element that others also change")
 	}
-	return p.accept(m.merged())
+	return accept(m.merged())
 }
 
 // merged returns the linearization of all operations, once those of each member are placed.

@@ -30,14 +30,8 @@ func (m *membership) refute(ops []int32, start bool, puts plan) Answer {
 	if puts == noPuts {
 		ops = m.between(ops, left[0], start)
 	}
-	var changes, reads []int32
-	for _, x := range ops {
-		if m.changes(x) {
-			changes = append(changes, x)
-		} else {
-			reads = append(reads, x)
-		}
-	}
+	changes := algo.Filter(ops, m.changes)
+	reads := algo.Filter(ops, func(x int32) bool { return !m.changes(x) })
 	stuck := func(reads []int32) bool {
 		some := slices.Concat(changes, reads)
 		order.SortBy(some, m.in)

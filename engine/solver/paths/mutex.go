@@ -33,11 +33,7 @@ import (
 var Mutex = &Path{"mutex", mutexApplies, decideMutex}
 
 func mutexApplies(p *Problem) (ok bool, reason string) {
-	e := p.can().Effects
-	if e == nil {
-		return false, ""
-	}
-	if p.locks == nil {
+	if e := p.can().Effects; e != nil && p.locks == nil {
 		p.locks = e.Locks()
 	}
 	if p.locks == nil {
@@ -88,7 +84,7 @@ func decideMutex(p *Problem) Answer {
 	if circle != nil {
 		return m.refuted(circle)
 	}
-	return p.accept(append(line, m.last...))
+	return accept(append(line, m.last...))
 }
 
 // byOwner lists the operations of each owner by call.
@@ -187,9 +183,7 @@ func (m *holdings) afterLast() (bad []int32) {
 	for _, c := range m.register.hard.clocks {
 		first := newByGroup(c)
 		for _, x := range m.last {
-			if y := first.get(x); y < 0 || c.Out[x] < c.Out[y] {
-				first.set(x, x)
-			}
+			first.offer(x)
 		}
 		for _, y := range m.members {
 			if x := first.get(y); x >= 0 && c.Out[x] < c.In[y] {

@@ -129,9 +129,5 @@ func (p *prioritized) line(byRank []int32, stays []stay, at []int32) []int32 {
 	for k, e := range p.bag.empties {
 		put(e, p.free[k], passing)
 	}
-	line := make([]int32, len(ops))
-	for k, x := range ordered(keys, (p.end+1)*phases) {
-		line[k] = ops[x]
-	}
-	return line
+	return algo.Map(ordered(keys, (p.end+1)*phases), func(x int32) int32 { return ops[x] })
 }

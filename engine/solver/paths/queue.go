@@ -31,18 +31,11 @@ func solveQueue(f *field) (line []int32, bad *conflict) {
 			fr[i].minOut, fr[i].maxIn = min(fr[i].minOut, f.slots.out[p]), max(fr[i].maxIn, f.slots.in[p])
 		}
 	}
-	column := func(of func(i int32) int32) []int32 {
-		keys := make([]int32, len(f.span))
-		for i := range keys {
-			keys[i] = of(int32(i))
-		}
-		return ordered(keys, f.end)
-	}
 	q := &queueOrder{field: f, fronts: fr,
-		byAddIn: column(func(i int32) int32 { return f.span[i].addIn }),
-		byLo:    column(func(i int32) int32 { return f.span[i].lo }),
-		byMaxIn: column(func(i int32) int32 { return fr[i].maxIn }),
-		byOut:   column(func(i int32) int32 { return fr[i].minOut }),
+		byAddIn: ordered(algo.Map(f.span, func(s span) int32 { return s.addIn }), f.end),
+		byLo:    ordered(algo.Map(f.span, func(s span) int32 { return s.lo }), f.end),
+		byMaxIn: ordered(algo.Map(fr, func(s fronts) int32 { return s.maxIn }), f.end),
+		byOut:   ordered(algo.Map(fr, func(s fronts) int32 { return s.minOut }), f.end),
 	}
 	turns, bad := q.turns()
 	if bad != nil {

@@ -154,6 +154,17 @@ func (r *readsFrom) link(writes writeIndex) (a Answer, done bool) {
 	return a, false
 }
 
+// accept turns an order of the live operations into a pass. It first inserts the operations that only exclude a
+// value, such as a refused compare-and-set, at places where their key holds another value. initial gives the value
+// with which a key starts.
+func (r *readsFrom) accept(linearization []int32, initial func(key int32) int32) Answer {
+	linearization, why := r.aside.putBack(linearization, &r.hard, r.v.Key, r.write, initial)
+	if why != "" {
+		return cannotTell(why)
+	}
+	return accept(linearization)
+}
+
 // withSources returns ops with their sources, and the sources of these, sorted. That makes a counterexample
 // self-contained. A pending write also brings an operation that read from it, or else it might never have
 // happened.

@@ -42,9 +42,7 @@ func registerApplies(p *Problem) (ok bool, reason string) {
 	if p.several() {
 		return false, "" // they are for ManyKeys
 	}
-	if _, _, ok := p.Intervals(); !ok {
-		_, reason = p.hard()
-	}
+	_, reason = p.hard()
 	return reason == "", reason
 }
 
@@ -160,7 +158,6 @@ func decideRegister(p *Problem) Answer {
 
 // decide decides, once it is known what each operation demands and leaves.
 func (r *register) decide() Answer {
-	p := r.p
 	r.writers = r.newWriters()
 	if a, done := r.link(r.writers); done {
 		return a
@@ -183,7 +180,7 @@ func (r *register) decide() Answer {
 	if len(r.aside.ops) > 0 {
 		r.tellAside()
 	}
-	return p.acceptRegister(r, line)
+	return r.accept(r.p.withIdle(line, r.idle), func(int32) int32 { return r.initial })
 }
 
 // tellAside tells what is put back what the path knows.
@@ -244,16 +241,6 @@ func (r *register) rivals(ops []int32) (more []int32) {
 		}
 	}
 	return more
-}
-
-// acceptRegister puts back what was left out of a line.
-func (p *Problem) acceptRegister(r *register, line []int32) Answer {
-	line = p.withIdle(line, r.idle)
-	line, why := r.aside.putBack(line, &r.hard, r.v.Key, r.write, func(int32) int32 { return r.initial })
-	if why != "" {
-		return cannotTell(why)
-	}
-	return p.accept(line)
 }
 
 // withIdle puts the reads of unknown value into the line: where the order is

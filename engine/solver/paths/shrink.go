@@ -47,10 +47,7 @@ func (c *container) shrink(b *bag, bad *conflict) *bag {
 
 // sees is the bag with only these peeks and observations of emptiness.
 func (b *bag) sees(items, seen []int32) *bag {
-	kept := make(map[int32]bool, len(seen))
-	for _, op := range seen {
-		kept[op] = true
-	}
+	kept := algo.Set(seen)
 	empties := slices.DeleteFunc(slices.Clone(b.empties), func(e int32) bool { return !kept[e] })
 	return b.choose(items, empties, func(p int32) bool { return kept[p] })
 }

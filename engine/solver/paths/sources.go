@@ -13,11 +13,8 @@ type writers struct {
 	*register
 	begins []int32 // the writes of value v are all[begins[v]:begins[v+1]]; nil: all[v] is the only one, -1: there is none
 	all    []int32
-	// For one interval order: the required writes by out, and the greatest in of
-	// each and those before it. A write whose out is less than that of the writes
-	// that precede a read was overwritten before the read.
-	outs   []int64
-	latest []int32
+	// past is for one interval order, and is made when first needed.
+	past *pastWrites
 	// Likewise: all with the writes of each value sorted by in, and the greatest out of
 	// each and those before it.
 	byIn    []int32
@@ -67,41 +64,22 @@ func (w *writers) written(v int32) []int32 {
 	return w.all[w.begins[v]:w.begins[v+1]]
 }
 
-// byOut fills outs and latest when they are first needed.
-func (w *writers) byOut() {
-	c := w.hard.interval()
-	if w.outs != nil || c == nil {
-		return
-	}
-	var ops []int32
-	for x := range int32(w.v.N) {
-		if w.write[x] >= 0 && !w.v.Info[x] {
-			ops = append(ops, x)
-		}
-	}
-	order.SortBy(ops, c.Out)
-	w.outs, w.latest = make([]int64, len(ops)), make([]int32, len(ops))
-	for i, x := range ops {
-		w.outs[i], w.latest[i] = c.Out[x], x
-		if i > 0 && c.In[w.latest[i-1]] > c.In[x] {
-			w.latest[i] = w.latest[i-1]
-		}
-	}
-}
-
 // over is the write that was invoked last of those that precede x; -1: none
 // does, or the order is not one interval order.
 func (w *writers) over(x int32) int32 {
-	w.byOut()
-	if len(w.outs) == 0 {
+	c := w.hard.interval()
+	if c == nil {
 		return -1
 	}
-	in := w.hard.clocks[0].In[x]
-	k := sort.Search(len(w.outs), func(i int) bool { return w.outs[i] >= in })
-	if k == 0 {
-		return -1
+	if w.past == nil {
+		ops := algo.Filter(w.v.Positions(), func(y int32) bool { return w.write[y] >= 0 && !w.v.Info[y] })
+		order.SortBy(ops, c.Out)
+		w.past = &pastWrites{outs: make([]int64, 0, len(ops)), latest: make([]int32, 0, len(ops))}
+		for _, y := range ops {
+			w.past.add(c, y)
+		}
 	}
-	return w.latest[k-1]
+	return w.past.latestBefore(c.In[x])
 }
 
 // of finds what x reads from. Where one write leaves its value, that is it,

@@ -9,7 +9,11 @@ package paths
 // wrong. A tree counts, by slot, the elements that must be there; each is taken out
 // once. O(n log n), but for the elements that are tried as bottom and refused.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
 
 // solveStack lays out the operations of a stack.
 //
@@ -149,12 +153,7 @@ func (s *stacked) stretch(next int) (hi int32, beyond int) {
 func (s *stacked) bottom(first, beyond int, lo, hi int32) int {
 	return s.items.find(first, beyond, lo, hi, func(i int) bool {
 		item := s.byLo[i]
-		for _, p := range s.bag.peeksOf(item) {
-			if !s.alone(item, p) {
-				return false
-			}
-		}
-		return true
+		return algo.All(s.bag.peeksOf(item), func(p int32) bool { return s.alone(item, p) })
 	})
 }
 

@@ -101,7 +101,7 @@ func decideStale(p *Problem) Answer {
 	search := newStaleSearch(s)
 	switch search.run() {
 	case spec.Consistent:
-		return s.accept(search.line)
+		return s.fill(search.line)
 	case spec.Violation:
 		return Answer{Kind: spec.Violation, Core: search.stuck(), Words: fmt.Sprintf("no order of the writes keeps each read within the last %d versions;"+
 			" all were tried, and the longest stops before this write, shown with its first and last read", k)}
@@ -315,10 +315,7 @@ func (s *stale) sort() {
 		return cmp.Or(cmp.Compare(x.due, y.due), cmp.Compare(depth[a], depth[b]), cmp.Compare(x.in, y.in), cmp.Compare(x.op, y.op))
 	})
 	by = append(by, int32(last))
-	to := make([]int32, len(by)+1)
-	for i, j := range by {
-		to[j] = int32(i)
-	}
+	to := order.Places(by, len(by))
 	sorted := make([]staleWrite, len(by))
 	for i, j := range by {
 		w := s.writes[j]

@@ -7,19 +7,10 @@ import (
 	"pinyon/internal/algo"
 )
 
-// accept fills an order of the writes up with the reads and checks it.
-func (s *stale) accept(writes []int32) Answer {
-	line, why := s.fill(writes)
-	if why != "" {
-		return cannotTell(why)
-	}
-	return s.p.accept(line)
-}
-
 // fill gives each write the earliest slot that the order allows, and each read
 // the first place at which its version is there. line starts with the initial
 // value.
-func (s *stale) fill(line []int32) (whole []int32, why string) {
+func (s *stale) fill(line []int32) Answer {
 	slot := make([]int64, len(line))
 	reads := make([][]int32, len(line)) // by place: what stands behind the write there
 	at := make([]int64, s.v.N)
@@ -51,10 +42,11 @@ func (s *stale) fill(line []int32) (whole []int32, why string) {
 			p++
 		}
 		if p == len(line) || max(s.in[x], slot[p]) > s.out[x] {
-			return nil, "a failed compare-and-set fits nowhere in the order that was found"
+			return cannotTell(misplaced)
 		}
 		stand(x, p)
 	}
+	var whole []int32
 	for p, w := range line {
 		if p > 0 {
 			whole = append(whole, s.writes[w].op)
@@ -62,7 +54,7 @@ func (s *stale) fill(line []int32) (whole []int32, why string) {
 		algo.Sort32StableFunc(reads[p], func(a, b int32) int { return cmp.Compare(at[a], at[b]) })
 		whole = append(whole, reads[p]...)
 	}
-	return whole, ""
+	return accept(whole)
 }
 
 // lacks reports whether one of the last versions at place p is another value.

@@ -24,6 +24,6 @@ func (h *hardOrder) obeyed(linearization []int32) bool {
 }
 
 // accept returns a pass with a witness, which the caller must check.
-func (p *Problem) accept(linearization []int32) Answer {
+func accept(linearization []int32) Answer {
 	return Answer{Kind: spec.Consistent, Witness: linearization}
 }

@@ -33,7 +33,7 @@ type compiler struct {
 	// keyOf, valueOf and ownerOf have the numbers given out so far. Owner 0 is no owner.
 	keyOf   map[any]int32
 	valueOf map[keyedValue]int64
-	ownerOf map[any]int64
+	ownerOf map[any]int32
 	// owned lists, by owner, the keys that some write gives to that owner.
 	owned map[int64][]int32
 	// tested says, by value, that some condition mentions the value.
@@ -67,7 +67,7 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 		store:   s,
 		keyOf:   map[any]int32{},
 		valueOf: map[keyedValue]int64{},
-		ownerOf: map[any]int64{nil: 0},
+		ownerOf: map[any]int32{nil: 0},
 		owned:   map[int64][]int32{},
 		tested:  map[int64]bool{},
 		invalid: d.Start < 0 || d.Start > maxNumber,
@@ -109,10 +109,8 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 
 // keyNumber returns the number of a key, and gives it one if it is new.
 func (c *compiler) keyNumber(name any) int32 {
-	k, ok := c.keyOf[name]
-	if !ok {
-		k = int32(len(c.store.keys))
-		c.keyOf[name] = k
+	k, isNew := algo.Number(c.keyOf, name)
+	if isNew {
 		c.store.keys = append(c.store.keys, key{name: name})
 		if _, ok := name.(string); ok {
 			c.stringKeys = append(c.stringKeys, k)
@@ -134,10 +132,8 @@ func (c *compiler) valueNumber(k int32, v any) int64 {
 
 // ownerNumber returns the number of an owner, and gives it one if it is new.
 func (c *compiler) ownerNumber(name any) int64 {
-	if _, ok := c.ownerOf[name]; !ok {
-		c.ownerOf[name] = int64(len(c.ownerOf))
-	}
-	return c.ownerOf[name]
+	n, _ := algo.Number(c.ownerOf, name)
+	return int64(n)
 }
 
 // compileWrite compiles a change that operation x makes, and records x as a writer of its value.

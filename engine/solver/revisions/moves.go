@@ -39,20 +39,19 @@ type move struct {
 // formClasses groups the pending operations among ops, which are sorted by least revision, into
 // classes.
 func (s *search) formClasses(ops []int32) {
-	index := map[string]int{}
+	index := map[string]int32{}
 	for _, x := range ops {
 		o := &s.store.ops[x]
 		if !s.store.Rules.View.Info[x] || len(o.cases) == 0 {
 			continue
 		}
 		// classKey is the description of a pending operation, as a text.
-		if _, ok := index[o.classKey]; !ok {
-			index[o.classKey] = len(s.classes)
+		i, isNew := algo.Number(index, o.classKey)
+		if isNew {
 			s.classes = append(s.classes, pendingClass{counterKey: int32(len(s.keyStates))})
 			s.keyStates = append(s.keyStates, keyState{})
 		}
-		l := &s.classes[index[o.classKey]]
-		l.ops = append(l.ops, x)
+		s.classes[i].ops = append(s.classes[i].ops, x)
 	}
 }
 

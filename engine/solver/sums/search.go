@@ -170,13 +170,8 @@ func (s *search) run(workLimit int64) spec.Kind {
 func (n *node) nextScore() int { return n.score - siblingPenalty*bits.Len(uint(n.children)) }
 
 // nextAnchors lists the anchors that may come next after n, by rank.
-func (s *search) nextAnchors(n *node) (list []int32) {
-	for _, x := range n.open {
-		if s.isAnchor[x] {
-			list = append(list, x)
-		}
-	}
-	return list
+func (s *search) nextAnchors(n *node) []int32 {
+	return algo.Filter(n.open, func(x int32) bool { return s.isAnchor[x] })
 }
 
 // numbersUnknown reports whether n is the root of a history with unknown initial numbers.

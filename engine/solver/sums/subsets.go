@@ -24,6 +24,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/turn"
+	"pinyon/internal/algo"
 )
 
 // limits bound one enumeration.
@@ -215,13 +216,8 @@ func (e *subsets) extend(rest []int32) {
 }
 
 // taken lists the current set by rank.
-func (e *subsets) taken() (set []int32) {
-	for _, x := range e.pool {
-		if e.status[x] == taken {
-			set = append(set, x)
-		}
-	}
-	return set
+func (e *subsets) taken() []int32 {
+	return algo.Filter(e.pool, func(x int32) bool { return e.status[x] == taken })
 }
 
 // account adds x to the free additions of its cells (sign 1), or removes it from them (sign -1). If x is taken, it

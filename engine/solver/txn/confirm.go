@@ -256,18 +256,12 @@ func snapshotLacksPredecessor(r order.Relation, commits, snapshots []int32, n in
 	// By group of the clock: among the commits from place s on, which snapshot s lacks, the one
 	// that ends first.
 	soonest := map[int32]int32{}
-	group := func(x int32) int32 {
-		if c.Within == nil {
-			return 0
-		}
-		return c.Within[x]
-	}
 	for s, x := range slices.Backward(commits) {
-		if a, ok := soonest[group(x)]; !ok || c.Out[x] < c.Out[a] {
-			soonest[group(x)] = x
+		if a, ok := soonest[c.GroupOf(x)]; !ok || c.Out[x] < c.Out[a] {
+			soonest[c.GroupOf(x)] = x
 		}
 		for at := first[s]; at >= 0; at = next[at] {
-			if c.Precedes(soonest[group(commits[at])], commits[at]) {
+			if c.Precedes(soonest[c.GroupOf(commits[at])], commits[at]) {
 				return true
 			}
 		}

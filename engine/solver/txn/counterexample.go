@@ -218,9 +218,8 @@ func (h *History) restrict(txns []int32) *History {
 	cells := map[int32]int32{}
 	for x, original := range txns {
 		for _, w := range h.Writes[original] {
-			if _, ok := cells[w.Cell]; !ok {
+			if _, isNew := algo.Number(cells, w.Cell); isNew {
 				c := &h.Cells[w.Cell]
-				cells[w.Cell] = int32(len(cells))
 				part.Cells = append(part.Cells, Cell{Key: c.Key, Initial: c.Initial, Grows: c.Grows, IsSet: c.IsSet})
 			}
 			copied := &Access{Txn: int32(x), Cell: cells[w.Cell], Value: w.Value, Version: w.Version}
@@ -268,10 +267,7 @@ func (h *History) restrict(txns []int32) *History {
 // function from old numbers to new ones.
 func (c *Cell) renumber() func(version int32) int32 {
 	algo.SortStableFunc(c.Versions, func(a, b *Access) int { return int(a.Version - b.Version) })
-	var old []int32
-	for _, w := range c.Versions {
-		old = append(old, w.Version)
-	}
+	old := algo.Map(c.Versions, func(w *Access) int32 { return w.Version })
 	newVersion := func(version int32) int32 {
 		n, _ := slices.BinarySearch(old, version+1)
 		return int32(n)

@@ -289,16 +289,14 @@ func (e *eventGraph) linkVersions(c *Cell) {
 
 // layerAfter returns a layer: the writes that directly follow a version, in no known order. After the
 // last known version, these are all writes that no read shows.
-func (c *Cell) layerAfter(version int32) (layer []*Access) {
+func (c *Cell) layerAfter(version int32) []*Access {
 	if int(version) < len(c.Versions) {
 		return c.Versions[version:c.Versions[version].Version]
 	}
-	for _, w := range c.Writes {
-		if _, retried := c.retried[w.Txn]; w.Version == Unplaced && !retried {
-			layer = append(layer, w)
-		}
-	}
-	return layer
+	return algo.Filter(c.Writes, func(w *Access) bool {
+		_, retried := c.retried[w.Txn]
+		return w.Version == Unplaced && !retried
+	})
 }
 
 // linkReadsBeforeWrites puts each of the reads before each of the writes, except for the write of its own

@@ -22,10 +22,7 @@ type Order struct {
 	// Call has the time of each transaction's call. It only guides choices.
 	Call []int64
 
-	hard []order.Source
-	// serial says that the level lets no transactions overlap, so that hints count for Precedes
-	// too.
-	serial   bool
+	hard     []order.Source
 	strength Strength
 	// guessSource is nil, except in LikelyCycle. It picks the source of an ambiguous read, or
 	// returns severalSources.
@@ -34,7 +31,7 @@ type Order struct {
 
 // Order returns what the sources of hard order mean at the strength of h.
 func (h *History) Order(v *history.View, hard []order.Source) Order {
-	return Order{Call: v.Call, hard: hard, serial: h.Strength >= Repeatable, strength: h.Strength}.upTo(ByHints)
+	return Order{Call: v.Call, hard: hard, strength: h.Strength}.upTo(ByHints)
 }
 
 // Need says how much of hard order a conclusion rests on.
@@ -77,7 +74,8 @@ func (o Order) upTo(n Need) Order {
 			})
 		}
 	}
-	o.Precedes = by(o.serial)
+	// From Repeatable on, the level lets no transactions overlap, so that hints count for Precedes too.
+	o.Precedes = by(o.strength >= Repeatable)
 	o.Commits = by(true)
 	o.hard = hard
 	return o

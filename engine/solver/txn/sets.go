@@ -21,10 +21,7 @@ func without(list, drop []history.Value) []history.Value {
 	if len(drop) == 0 {
 		return list
 	}
-	gone := make(map[history.Value]bool, len(drop))
-	for _, v := range drop {
-		gone[v] = true
-	}
+	gone := algo.Set(drop)
 	return slices.DeleteFunc(slices.Clone(list), func(v history.Value) bool { return gone[v] })
 }
 

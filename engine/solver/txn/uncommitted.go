@@ -129,13 +129,8 @@ func (s *elementCounts) sure(v history.Value) bool { return s.completed[v] == 1 
 
 func (s *elementCounts) unsure(v history.Value) bool { return !s.sure(v) }
 
-func occurrences(list []history.Value, v history.Value) (n int) {
-	for _, elem := range list {
-		if elem == v {
-			n++
-		}
-	}
-	return n
+func occurrences(list []history.Value, v history.Value) int {
+	return algo.Count(list, func(elem history.Value) bool { return elem == v })
 }
 
 // reduceDirtyReads checks the reads of a list or set. For a list, it reduces the reads and the
@@ -164,13 +159,10 @@ func (h *History) reduceDirtyReads(c *Cell, s *elementCounts) {
 			}
 		}
 	}
-	var retried []*Access
 	sureOrUnread := func(v history.Value) bool { return s.sure(v) || !observed[v] }
-	for _, w := range c.Writes {
-		if !s.isPending[w.Txn] && !slices.ContainsFunc(w.List, sureOrUnread) {
-			retried = append(retried, w)
-		}
-	}
+	retried := algo.Filter(c.Writes, func(w *Access) bool {
+		return !s.isPending[w.Txn] && !slices.ContainsFunc(w.List, sureOrUnread)
+	})
 	c.orderOnlyReads = nil
 	if retried != nil {
 		c.retried = make(map[int32]retriedBound, len(retried))

@@ -20,6 +20,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // linkVisible adds the arcs of a level below Prefix. Every read must have a source. startOrder is
@@ -140,13 +141,10 @@ func (e *eventGraph) linkWriter(w int32, via *Access, reads, firstAffected []*Ac
 // sessions lists the transactions of each client, in order.
 func (e *eventGraph) sessions() [][]int32 {
 	txns := slices.Clone(e.view.Positions())
-	sessions := make([][]int32, len(e.view.ProcessName))
 	// SessionRank gives each transaction its place among those of its client.
 	order.SortBy(txns, order.SessionRank(e.view))
-	for _, x := range txns {
-		sessions[e.view.Process[x]] = append(sessions[e.view.Process[x]], x)
-	}
-	return slices.DeleteFunc(sessions, func(s []int32) bool { return s == nil })
+	sessions := algo.Group(len(e.view.ProcessName), txns, func(x int32) int32 { return e.view.Process[x] })
+	return sessions.NonEmpty()
 }
 
 // linkSessionWrites makes the last completed write of each cell in a session visible to the later

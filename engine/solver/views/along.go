@@ -131,17 +131,10 @@ func (r *reader) certainSources(p Problem, line []int32, leavesNoRoom func(write
 		last[key] = x
 		isInChain[x] = true
 	}
-	writers := make([]int, r.cellCount) // with the initial value as one
+	writers := r.countByCell(slices.Concat(r.initial, r.write)) // with the initial value as one
 	loose := make([][]int32, r.cellCount)
-	for _, cell := range r.initial {
-		writers[cell]++
-	}
 	for x, cell := range r.write {
-		if cell < 0 {
-			continue
-		}
-		writers[cell]++
-		if !isInChain[x] {
+		if cell >= 0 && !isInChain[x] {
 			loose[cell] = append(loose[cell], int32(x))
 		}
 	}

@@ -51,12 +51,9 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	case found:
 		part.Kind, part.Views, part.Saw, part.Arbitration = spec.Consistent, c.inner.Views, r.sawEdges(), c.writes
 	default:
-		part.Kind, part.Proof = spec.Violation, proof
+		part.Kind, part.Proof = spec.Violation, r.bestProof(proof)
 		if c.inner.Kind == spec.Violation && c.inner.Proof == proof {
 			part.Process, part.Explain = c.inner.Process, c.inner.Explain
-		}
-		if !r.certain(proof) {
-			part.Proof = tried(proof)
 		}
 	}
 	return part, nil

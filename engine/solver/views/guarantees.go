@@ -79,10 +79,7 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	case found:
 		part.Kind, part.Saw, part.Arbitration = spec.Consistent, r.sawEdges(), writes
 	default:
-		part.Kind, part.Proof = spec.Violation, proof
-		if !r.certain(proof) {
-			part.Proof = tried(proof)
-		}
+		part.Kind, part.Proof = spec.Violation, r.bestProof(proof)
 	}
 	return part, nil
 }

@@ -21,11 +21,7 @@ func pramProof(p Problem, process int32) *spec.Proof {
 	}
 	t := newTrace(r)
 	t.causality() // only what counts has seen anything
-	bad := t.impossible(func(x int32) bool { return counts(x) && r.sure[x] })
-	if bad == nil || !r.certain(bad) {
-		return tried(bad)
-	}
-	return bad
+	return r.bestProof(t.impossible(func(x int32) bool { return counts(x) && r.sure[x] }))
 }
 
 // impossible looks for a contradiction in the order of one process, whose

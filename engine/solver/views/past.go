@@ -22,6 +22,7 @@ package views
 import (
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
@@ -64,12 +65,9 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 	p := &causalPasts{
 		r:     r,
 		order: causalOrder,
-		place: make([]int32, r.v.N),
+		place: order.Places(causalOrder, r.v.N),
 		slot:  algo.Identity(len(r.chains)),
 		width: len(r.chains),
-	}
-	for at, x := range causalOrder {
-		p.place[x] = int32(at)
 	}
 	if len(r.chains) > fewSessions {
 		p.shareSlots()

@@ -81,7 +81,7 @@ func readTokens(p Problem) (*reader, error) {
 		return nil, ErrModel
 	}
 	r := &reader{budget: p.Budget, v: v, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
-		saw: make([]int32, v.N)}
+		saw: slices.Repeat([]int32{undecided}, v.N)}
 	// The key and the token share one integer, which is hashed faster than a pair.
 	cells := make(map[int64]int32, v.N/2)
 	cell := func(key, token int32) int32 {
@@ -184,20 +184,26 @@ func (r *reader) after(a, b int32) bool {
 	return !r.v.Info[a] && r.v.Process[a] == r.v.Process[b] && r.rank[a] < r.rank[b]
 }
 
+// countByCell returns how often each cell occurs in a list. Negative entries do not count.
+func (r *reader) countByCell(cells []int32) []int32 {
+	counts := make([]int32, r.cellCount)
+	for _, cell := range cells {
+		if cell >= 0 {
+			counts[cell]++
+		}
+	}
+	return counts
+}
+
 // statesForCandidates returns the budget that it takes to call candidates. If values repeat, its
 // lists are quadratic in size, and would cost a brief check of a long history gigabytes.
 func (r *reader) statesForCandidates() int64 {
 	const freePairs, pairsPerState = 10_000_000, 100
-	writers := make([]int64, r.cellCount)
-	for _, cell := range r.write {
-		if cell >= 0 {
-			writers[cell]++
-		}
-	}
+	writers := r.countByCell(r.write)
 	var pairs int64
 	for _, cell := range r.demand {
 		if cell >= 0 {
-			pairs += writers[cell]
+			pairs += int64(writers[cell])
 		}
 	}
 	return (pairs - freePairs) / pairsPerState
@@ -269,9 +275,7 @@ func (r *reader) settle(counts func(x int32) bool) {
 			}
 		}
 	}
-	r.open = nil
 	for x := range int32(r.v.N) {
-		r.saw[x] = undecided
 		switch {
 		case r.demand[x] < 0 || !r.v.Info[x] && !counts(x):
 			continue

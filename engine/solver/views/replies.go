@@ -16,6 +16,7 @@ import (
 	"sort"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // MissedPost is a client that saw a write, and afterward missed an earlier write to another key.
@@ -36,9 +37,6 @@ func FindMissedPost(p Problem, saw []spec.SawEdge) (missed MissedPost, found boo
 	r, err := readTokens(p)
 	if err != nil {
 		return missed, false
-	}
-	for x := range r.saw {
-		r.saw[x] = undecided
 	}
 	for _, edge := range saw {
 		r.saw[edge.Op] = edge.Write
@@ -109,17 +107,8 @@ func (r *reader) missedPost(order []int32) (missed MissedPost, found bool) {
 
 // valuesAreUnique reports whether no key gets the same value twice, counting its initial value.
 func (r *reader) valuesAreUnique() bool {
-	sources := make([]uint8, r.cellCount) // by cell: how often it is written
-	for _, cell := range slices.Concat(r.initial, r.write) {
-		if cell < 0 {
-			continue
-		}
-		sources[cell]++
-		if sources[cell] > 1 {
-			return false
-		}
-	}
-	return true
+	writers := r.countByCell(slices.Concat(r.initial, r.write))
+	return algo.All(writers, func(n int32) bool { return n <= 1 })
 }
 
 // firstToLearnOf returns the read by which a write of another client entered the causal past of the

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Problem is what is decided.
@@ -246,13 +247,8 @@ func isPattern(p *spec.Proof) bool {
 }
 
 // marked lists the members.
-func marked(members []bool) (list []int32) {
-	for x, member := range members {
-		if member {
-			list = append(list, int32(x))
-		}
-	}
-	return list
+func marked(members []bool) []int32 {
+	return algo.Filter(algo.Identity(len(members)), func(x int32) bool { return members[x] })
 }
 
 // search asks the engine for an order of the members.

@@ -10,6 +10,7 @@ package walk
 import (
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -39,10 +40,7 @@ func newExample(m *mover) *example {
 		return nil
 	}
 	v := m.view
-	e := &example{mover: m, index: make([]int32, v.N)}
-	for i, op := range m.Example {
-		e.index[op] = int32(i)
-	}
+	e := &example{mover: m, index: order.Places(m.Example, v.N)}
 	writes := slices.DeleteFunc(slices.Clone(m.Example), func(op int32) bool { return isRead(v, op) })
 	e.writes = algo.Group(max(1, len(v.KeyName)), writes, func(op int32) int32 { return v.Key[op] })
 	e.pendingWrites = algo.Group(int(m.members.Len()), writes, func(op int32) int32 { return m.classOf[op] })

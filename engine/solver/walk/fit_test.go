@@ -46,7 +46,7 @@ func TestBoundsEqualThoseOfAllPairs(t *testing.T) {
 					bounded++
 				}
 			}
-			if gotLow, gotHigh := bounds.Range(op); gotLow != low || gotHigh != high {
+			if gotLow, gotHigh := bounds.Of(op); gotLow != low || gotHigh != high {
 				t.Fatalf("operation %d has the bounds %d and %d, want %d and %d\n%v", op, gotLow, gotHigh, low, high, c)
 			}
 		}

@@ -35,9 +35,6 @@ func refutesFrom(m *mover, starts ...configuration) bool {
 	return !s.complete
 }
 
-// Range returns the least and the greatest cursor at which op can be placed.
-func (b *Bounds) Range(op int32) (low, high int64) { return b.low[op], b.high[op] }
-
 // The cursors of an operation that nothing bounds.
 const BeforeLog, AfterLog = beforeLog, afterLog
 

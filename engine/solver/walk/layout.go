@@ -108,7 +108,7 @@ type layout struct {
 
 func newLayout(p Problem) *layout {
 	v := p.Rules.View
-	l := &layout{Problem: p, view: v, rank: slices.Repeat([]int32{-1}, v.N), bounds: p.Bounds}
+	l := &layout{Problem: p, view: v, bounds: p.Bounds}
 	for _, source := range p.Rules.Hard {
 		if clock, isClock := source.Relation.(*order.Clock); isClock {
 			l.clocks = append(l.clocks, clock)
@@ -126,9 +126,7 @@ func newLayout(p Problem) *layout {
 	}
 	completed := slices.DeleteFunc(slices.Clone(p.Linear), func(op int32) bool { return v.Info[op] })
 	sorting := SortingClock(p.Rules)
-	for i, op := range completed {
-		l.rank[op] = int32(i)
-	}
+	l.rank = order.Places(completed, v.N)
 	if sorting != nil {
 		group := firstGroup(sorting, v)
 		isUnsorted := func(op int32) bool { return !sorts(sorting, group, v, op) }
@@ -208,10 +206,7 @@ func (l *layout) groupPendingWrites() {
 	l.classOf = slices.Repeat([]int32{-1}, l.view.N)
 	for _, op := range l.pending {
 		k := kind{l.view.Key[op], spec.ClassOf(l.Machine, op), l.need(op)}
-		if _, known := classes[k]; !known {
-			classes[k] = int32(len(classes))
-		}
-		l.classOf[op] = classes[k]
+		l.classOf[op], _ = algo.Number(classes, k)
 	}
 	l.members = algo.Group(len(classes), l.pending, func(op int32) int32 { return l.classOf[op] })
 }

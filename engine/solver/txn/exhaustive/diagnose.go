@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Diagnosis says which part of a level a violation breaks, and which reads break it.
@@ -138,14 +139,9 @@ func (p Problem) weakerProblems() []Problem {
 
 // writesAny reports whether some variant of transaction x writes one of the keys.
 func (m *translation) writesAny(x int, keys []Key) bool {
-	for _, v := range m.txns[x].variants {
-		for _, w := range v.writes {
-			if slices.Contains(keys, m.cells[w.cell].Key) {
-				return true
-			}
-		}
-	}
-	return false
+	isOfKeys := func(w write) bool { return slices.Contains(keys, m.cells[w.cell].Key) }
+	writesKeys := func(v variant) bool { return slices.ContainsFunc(v.writes, isOfKeys) }
+	return slices.ContainsFunc(m.txns[x].variants, writesKeys)
 }
 
 // hasResults reports whether the transaction completed with a result that can be wrong.
@@ -158,11 +154,6 @@ func (t *transaction) hasResults() bool {
 // countReads counts the reads of these keys by a completed transaction, whose variants all read
 // alike.
 func (m *translation) countReads(x int, keys []Key) int {
-	count := 0
-	for _, r := range m.txns[x].variants[0].reads {
-		if slices.Contains(keys, m.cells[r.cell].Key) {
-			count++
-		}
-	}
-	return count
+	isOfKeys := func(r read) bool { return slices.Contains(keys, m.cells[r.cell].Key) }
+	return algo.Count(m.txns[x].variants[0].reads, isOfKeys)
 }

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // MaxTransactions is the size of the largest history that is searched. Failed transactions do
@@ -58,10 +59,7 @@ func (p Problem) decide(ignored relaxation, work *workMeter) spec.Part {
 	}
 	// The proof says that every order of all these transactions was tried, and that the fault lies in their
 	// dependencies.
-	proof := &spec.Proof{Kind: spec.ProofExhausted, Words: Refuted, Dependencies: true}
-	for x := range p.Ops {
-		proof.Ops = append(proof.Ops, int32(x))
-	}
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.Identity(len(p.Ops)), Words: Refuted, Dependencies: true}
 	return spec.Part{Kind: spec.Violation, Proof: proof}
 }
 

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -131,10 +132,7 @@ func (t *objectTranslator) isBlind(op int32) bool {
 
 // viewWithCopies returns the operations of the object, followed by a pending copy of each.
 func (t *objectTranslator) viewWithCopies() *history.View {
-	var positions []int32
-	for _, x := range t.txns {
-		positions = append(positions, t.Ops[x])
-	}
+	positions := algo.Map(t.txns, func(x int32) int32 { return t.Ops[x] })
 	isCopy := slices.Concat(make([]bool, len(positions)), slices.Repeat([]bool{true}, len(positions)))
 	// Cut makes a View of these positions, in which the marked ones are pending.
 	return t.Subject.Cut(slices.Concat(positions, positions), isCopy)

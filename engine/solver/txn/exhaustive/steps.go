@@ -319,13 +319,7 @@ func (t *stepTranslator) newUpdate(i int, c int32, updates []spec.CellUse) func(
 
 // updatesOf returns those of the steps that change cell c.
 func updatesOf(steps []spec.CellUse, c int32) []spec.CellUse {
-	var updates []spec.CellUse
-	for _, step := range steps {
-		if step.Kind.Updates() && step.Cell == c {
-			updates = append(updates, step)
-		}
-	}
-	return updates
+	return algo.Filter(steps, func(step spec.CellUse) bool { return step.Kind.Updates() && step.Cell == c })
 }
 
 // applyAll returns the state of a cell after these updates.

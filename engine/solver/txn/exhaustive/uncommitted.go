@@ -16,6 +16,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // valuesOfOthers lists the value of each update that another transaction made to the cell of a read.
@@ -36,11 +37,7 @@ func (t *stepTranslator) valuesOfOthers(o observation) []history.Value {
 }
 
 func valuesOf(updates []spec.CellUse) []history.Value {
-	var values []history.Value
-	for _, step := range updates {
-		values = append(values, step.Value)
-	}
-	return values
+	return algo.Map(updates, func(step spec.CellUse) history.Value { return step.Value })
 }
 
 // isPossibleDirtyRead reports whether the initial value, the reader's own earlier updates and
@@ -112,21 +109,10 @@ func (t *stepTranslator) dirtyStarts(c int32) []history.Value {
 // consistsOf reports whether result has all elements of the array required, and besides them only
 // elements of optional. Each occurrence counts.
 func consistsOf(result []history.Value, required history.Value, optional []history.Value) bool {
-	surplus := map[history.Value]int{}
-	for _, v := range result {
-		surplus[v]++
-	}
 	elements, _ := required.Elems()
-	for _, v := range elements {
-		surplus[v]--
-		if surplus[v] < 0 {
-			return false
-		}
-	}
-	for _, v := range optional {
-		surplus[v]--
-	}
-	return !slices.ContainsFunc(result, func(v history.Value) bool { return surplus[v] > 0 })
+	missing := algo.Minus(elements, result)
+	unexplained := algo.Minus(result, slices.Concat(elements, optional))
+	return len(missing) == 0 && len(unexplained) == 0
 }
 
 // newDirtyUpdate is newUpdate at read uncommitted, for the updates of cell c by transaction i. The

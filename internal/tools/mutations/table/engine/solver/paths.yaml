@@ -874,8 +874,8 @@
 
 - rule: A peek at the bottom of a stack is alone with it.
   file: stack.go
-  old: 'if !s.alone(item, p) {'
-  new: 'if false && !s.alone(item, p) {'
+  old: 'return s.alone(item, p) })'
+  new: 'return true || s.alone(item, p) })'
   test: TestPathsEqualSearch
 
 - rule: A peek at the bottom may be where only the bottom must be.
