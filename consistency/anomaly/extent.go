@@ -185,17 +185,10 @@ func (c *Case) extentOf(name Name, cases []Op) *Extent {
 		First: inFull(slices.MinFunc(cases, byEnd)),
 		Last:  inFull(slices.MaxFunc(cases, byEnd)),
 	}
-	if c.About == nil {
-		return extent
-	}
-	calls := algo.Map(algo.SortedFunc(cases, byEnd), Op.call)
-	if after := faults.AftermathOf(extent.First.call(), calls, faults.Read(c.About)); after.Fault != nil {
-		extent.Fault = after.Fault
-		extent.ActiveFaults = after.ActiveFaults
-		extent.AfterHealing = after.AfterHealing
-		extent.Outlasted = after.Outlasted
-		extent.AfterNextFault = after.AfterNextFault
-		extent.WithoutFault = after.WithoutFault
+	if c.About != nil {
+		all := faults.Read(c.About)
+		extent.findFault(all)
+		extent.countAfterHealing(algo.SortedFunc(cases, byEnd), all)
 	}
 	return extent
 }

@@ -26,7 +26,7 @@ func failedBefore(c *scope.Case, failed int32, sc *scope.Scope, x int32) bool {
 
 // failedWrites returns the failed calls that would have changed the state since the last right answer to the culprit's
 // call, as indexes into the history.
-func (d *diagnosis) failedWrites() (writes []int32) {
+func (d *diagnosis) failedWrites() []int32 {
 	const mostTested = 24
 	e := d.e
 	lastAnswer := int32(-1)
@@ -41,12 +41,8 @@ func (d *diagnosis) failedWrites() (writes []int32) {
 		isTooOld := lastAnswer >= 0 && failedBefore(e.Case, d.failed[i], e.Scope, lastAnswer)
 		return !isTooOld && d.Failed[i].Call <= e.View.Ret[d.culprit()]
 	})
-	for _, i := range opset.Last(between, mostTested) {
-		if d.WouldChange(i) {
-			writes = append(writes, d.failed[i])
-		}
-	}
-	return writes
+	changing := algo.Filter(opset.Last(between, mostTested), d.WouldChange)
+	return algo.Map(changing, func(i int32) int32 { return d.failed[i] })
 }
 
 // sayFailedWrites returns a sentence about the last of some failed calls, which are indexes into the history. It is ""

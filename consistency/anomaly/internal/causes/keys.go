@@ -13,7 +13,6 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/consistency/anomaly/internal/story"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -207,12 +206,8 @@ func refusedCall(e *cores.Explorer, t *keyed.Timeline) int32 {
 
 // ofPart returns the model of a part of the keys. failed has the indexes into m.failed that the part has.
 func (m model) ofPart(machine *keyed.Machine, failed []int32) model {
-	narrow := func(states ...int32) *repair.Editor {
-		editor := machine.Editor(states...)
-		return &repair.Editor{Text: editor.Text, State: editor.State}
-	}
 	return model{
-		own: m.own, machine: machine, editor: &repair.Editor{Narrow: narrow}, keys: machine,
+		own: m.own, machine: machine, editor: &repair.Editor{Narrow: machine.Editor}, keys: machine,
 		failed: algo.Map(failed, func(f int32) int32 { return m.failed[f] }),
 	}
 }
@@ -237,10 +232,7 @@ func (k *keyStory) sayLate(s *story.Story, citing *diagnosis, late *keyed.Latene
 	v := k.e.View
 	s.Name = taxonomy.StaleRead
 	if lag := v.Invoke[k.culprit] - v.Return[late.Missed]; !v.Untimed && k.e.Completed(late.Missed) && lag > 0 {
-		s.Detail = "about " + phrase.Duration(lag) + " behind"
-		if node := v.NodeName[v.Node[k.culprit]]; node != "" {
-			s.Detail = wording.Clip(node, wording.MaxQuoted) + " was " + s.Detail
-		}
+		s.Detail = s.NodeWas() + "about " + phrase.Duration(lag) + " behind"
 	}
 	s.Conclusion = fmt.Sprintf("%s was stale, and answered from the state before %s.",
 		citing.cite(k.culprit), citing.cite(late.Missed))

@@ -85,13 +85,12 @@ func addsAndTakes(e *cores.Explorer, x int32) (adds, takes []int32) {
 	if !e.HasValues() {
 		return nil, nil
 	}
-	in := func(y int32) history.Value { return e.Input(y) }
 	element := e.Seen(x)
 	all := e.Updates[e.View.Key[x]]
 	if hasInputElement(e, x) {
-		element = in(x)
+		element = e.Input(x)
 	}
-	return algo.Filter(all, func(y int32) bool { return in(y) == element }),
+	return algo.Filter(all, func(y int32) bool { return e.Input(y) == element }),
 		e.Returns(algo.Filter(all, func(y int32) bool { return !hasInputElement(e, y) && e.Seen(y) == element }))
 }
 

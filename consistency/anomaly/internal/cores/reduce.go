@@ -46,6 +46,15 @@ func (e *Explorer) knownOrder(c Core) (known []order.Oracle) {
 // Violates reports whether c is a violation. It is false if the work has run out.
 func (e *Explorer) Violates(c Core) bool { return e.kindOf(c) == spec.Violation }
 
+// Accept reports whether c is a violation, and if so makes it the core.
+func (e *Explorer) Accept(c Core) bool {
+	if !e.Violates(c) {
+		return false
+	}
+	e.Core = c
+	return true
+}
+
 // Passes reports whether c is consistent. It is false if the work has run out.
 func (e *Explorer) Passes(c Core) bool { return e.kindOf(c) == spec.Consistent }
 
@@ -79,16 +88,11 @@ func (e *Explorer) Reduce() {
 	}
 	renewedAt := len(e.Core.Ops)
 	suffice := func(seeds []int32) bool {
-		if e.Spent() {
+		if e.Spent() || !e.Accept(e.Cut(e.Closure(seeds))) {
 			return false
 		}
-		c := e.Cut(e.Closure(seeds))
-		if !e.Violates(c) {
-			return false
-		}
-		e.Core = c
-		if len(c.Ops) <= renewedAt/2 { // a search that makes such progress is worth going on with
-			renewedAt = len(c.Ops)
+		if len(e.Core.Ops) <= renewedAt/2 { // a search that makes such progress is worth going on with
+			renewedAt = len(e.Core.Ops)
 			e.RenewWork()
 		}
 		return true
@@ -182,8 +186,8 @@ func (e *Explorer) Include(ops []int32) {
 		c = e.Core
 		c.Ops = opset.Union(c.Ops, ops)
 	}
-	if e.endsSessions(c) && e.Violates(c) {
-		e.Core = c
+	if e.endsSessions(c) {
+		e.Accept(c)
 	}
 }
 
@@ -238,24 +242,12 @@ func (e *Explorer) Culprits() []int32 {
 // AcceptClosure reports whether the closure of the seeds is a violation, and if so makes it the core.
 func (e *Explorer) AcceptClosure(seeds []int32) bool {
 	e.RenewWork()
-	c := e.Cut(e.Closure(seeds))
-	if !e.Violates(c) {
-		return false
-	}
-	e.Core = c
-	return true
+	return e.Accept(e.Cut(e.Closure(seeds)))
 }
 
 // WidenUntilViolation makes the core a violation by itself that has the named operations as its seeds.
 func (e *Explorer) WidenUntilViolation(named []int32) {
-	e.Widen(named, e.Pool, func(more []int32) bool {
-		c := e.Cut(e.Closure(opset.Union(named, more)))
-		if !e.Violates(c) {
-			return false
-		}
-		e.Core = c
-		return true
-	})
+	e.Widen(named, e.Pool, func(more []int32) bool { return e.Accept(e.Cut(e.Closure(opset.Union(named, more)))) })
 	e.SupportOracles()
 	e.Core.Seeds = named
 }

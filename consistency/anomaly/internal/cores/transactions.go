@@ -88,11 +88,7 @@ func (e *Explorer) AcceptSeeds(seeds []int32) bool {
 		// The core is small and lacks no supplier, so all its transactions can be drawn with their results.
 		c.InFlight = nil
 	}
-	if !e.Violates(c) {
-		return false
-	}
-	e.Core = c
-	return true
+	return e.Accept(c)
 }
 
 // AcceptFlaw is AcceptSeeds for the transactions that show a flaw. If those do not make a violation, it tries just

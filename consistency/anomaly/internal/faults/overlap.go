@@ -25,11 +25,11 @@ type Call struct {
 	IsCulprit   bool // its result is the impossible one
 }
 
-// overlaps reports whether f was active at some time during the call.
-func (f Fault) overlaps(c Call) bool { return f.From <= c.End && c.Invoke <= f.To }
+// Overlaps reports whether f was active at some time during the call.
+func (c Call) Overlaps(f Fault) bool { return f.From <= c.End && c.Invoke <= f.To }
 
 // hits reports whether f overlaps the call, and singles out its node.
-func (f Fault) hits(c Call) bool { return slices.Contains(f.Nodes, c.Node) && f.overlaps(c) }
+func (f Fault) hits(c Call) bool { return slices.Contains(f.Nodes, c.Node) && c.Overlaps(f) }
 
 // During returns the last few faults that were active between the start of the first call and the end of the last.
 func During(calls []Call, all []Fault) []Fault {
@@ -39,7 +39,7 @@ func During(calls []Call, all []Fault) []Fault {
 		span.Invoke = min(span.Invoke, c.Invoke)
 		span.End = max(span.End, c.End)
 	}
-	active := slices.DeleteFunc(slices.Clone(all), func(f Fault) bool { return !f.overlaps(span) })
+	active := algo.Filter(all, span.Overlaps)
 	return active[max(0, len(active)-most):]
 }
 

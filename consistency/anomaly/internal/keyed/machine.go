@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/internal/algo"
 	"pinyon/internal/ondemand"
 )
@@ -100,33 +101,29 @@ func (m *Machine) Describe(state int32) string {
 	return m.Service.Describe(m.Service.ValuesIn(state), m.keys)
 }
 
-// Editor converts states to and from JSON objects for a repair.Editor. The objects have only the keys in which some
-// states differ. Keys are independent, so their values can always be put together anew.
-type Editor struct {
-	machine *Machine
-	keys    []int32
-	others  int32 // a state that has the values of the other keys
-}
-
-// Editor returns the editor for putting together parts of the given states.
-func (m *Machine) Editor(states ...int32) Editor {
+// Editor returns the editor for putting together parts of the given states. Its JSON objects have only the keys in
+// which those states differ. Keys are independent, so their values can always be put together anew.
+func (m *Machine) Editor(states ...int32) *repair.Editor {
 	values := algo.Map(states, m.Service.ValuesIn)
-	isShared := func(key int32) bool {
-		return algo.All(values[1:], func(other ondemand.Values) bool { return other(key) == values[0](key) })
+	differing := algo.Filter(m.keys, func(key int32) bool {
+		return !algo.All(values[1:], func(other ondemand.Values) bool { return other(key) == values[0](key) })
+	})
+	return &repair.Editor{
+		Text:  func(state int32) string { return m.textOf(state, differing) },
+		State: func(text string) int32 { return m.edited(states[0], differing, text) },
 	}
-	return Editor{machine: m, keys: slices.DeleteFunc(slices.Clone(m.keys), isShared), others: states[0]}
 }
 
-// Text returns a state as a JSON object. A value that must stay whole is replaced by its number, in a string.
-func (e Editor) Text(state int32) string {
-	service := e.machine.Service
-	values := service.ValuesIn(state)
+// textOf returns some keys of a state as a JSON object. A value that must stay whole is replaced by its number, in a
+// string.
+func (m *Machine) textOf(state int32, keys []int32) string {
+	values := m.Service.ValuesIn(state)
 	var members []string
-	for _, key := range e.keys {
+	for _, key := range keys {
 		switch number := values(key); {
 		case number == ondemand.Absent:
-		case e.machine.AcceptsEditedValues:
-			members = append(members, fmt.Sprintf(`"%d":%s`, key, service.Value(number)))
+		case m.AcceptsEditedValues:
+			members = append(members, fmt.Sprintf(`"%d":%s`, key, m.Service.Value(number)))
 		default:
 			members = append(members, fmt.Sprintf(`"%d":"%d"`, key, number))
 		}
@@ -135,19 +132,18 @@ func (e Editor) Text(state int32) string {
 	return "{" + strings.Join(algo.Sorted(members), ",") + "}"
 }
 
-// State is the inverse of Text.
-func (e Editor) State(text string) int32 {
-	service := e.machine.Service
+// edited is the inverse of textOf. The other keys have their values in the given state.
+func (m *Machine) edited(state int32, keys []int32, text string) int32 {
 	values := map[string]int32{}
 	for name, value := range ondemand.SplitObject(text) {
-		if e.machine.AcceptsEditedValues {
-			values[name] = service.Number(value)
+		if m.AcceptsEditedValues {
+			values[name] = m.Service.Number(value)
 			continue
 		}
-		number, _ := strconv.Atoi(strings.Trim(value.(string), `"`)) // Text has written it
+		number, _ := strconv.Atoi(strings.Trim(value.(string), `"`)) // textOf has written it
 		values[name] = int32(number)
 	}
-	return service.After(e.others, algo.Map(e.keys, func(key int32) ondemand.Change {
+	return m.Service.After(state, algo.Map(keys, func(key int32) ondemand.Change {
 		return ondemand.Change{Key: key, Value: values[strconv.Itoa(int(key))]}
 	}))
 }

@@ -268,8 +268,7 @@ func WithLosses(s *story.Story) *story.Story {
 		s.Stale = nil
 	}
 	if l.builtOn(w, w.missingFrom) || e.Precedes(w.op, w.missingFrom.op) {
-		// Places gets both operations so that it can tell them apart.
-		where := story.Places([]story.Op{story.Describe(e.Subject, w.missingFrom.op), story.Describe(e.Subject, w.op)})[0]
+		where := story.PlaceAmong(e.Subject, w.missingFrom.op, w.op)
 		s.Advice = append(s.Advice, fmt.Sprintf("%s in %s: from %s on, no read has the %s%s.",
 			lostWrites(len(all)), story.CellName(e, w.Cell), where, wording.ValueText(w.Value), l.caveat(w)))
 	}

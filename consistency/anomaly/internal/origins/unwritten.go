@@ -245,10 +245,7 @@ func nearMiss(read history.Value) func(written history.Value) string {
 
 // SwappedForItself reports whether a swap on the key of x both found and wrote the value. It counts as a read.
 func SwappedForItself(e *cores.Explorer, x int32, value history.Value) bool {
-	for y := int32(0); e.HasValues() && int(y) < e.View.N; y++ {
-		if e.View.Key[y] == e.View.Key[x] && e.Is(y, "swap") && e.Input(y) == value && e.Output(y) == value {
-			return true
-		}
-	}
-	return false
+	return e.HasValues() && slices.ContainsFunc(e.View.Positions(), func(y int32) bool {
+		return e.View.Key[y] == e.View.Key[x] && e.Is(y, "swap") && e.Input(y) == value && e.Output(y) == value
+	})
 }

@@ -107,7 +107,7 @@ func sayHolder(s *story.Story, v *converge.Violation, h converge.Holder) string 
 	if since == read {
 		return fmt.Sprintf("%s %s.", who, holds)
 	}
-	place := story.Places([]story.Op{story.Describe(e.Subject, since), story.Describe(e.Subject, read)})[0]
+	place := story.PlaceAmong(e.Subject, since, read)
 	if span := e.View.Return[read] - e.View.Return[since]; !e.View.Untimed && span > 0 {
 		return fmt.Sprintf("%s %s, unchanged for %s (since %s).", who, holds, phrase.Duration(span), place)
 	}

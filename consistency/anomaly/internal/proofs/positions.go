@@ -42,7 +42,7 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 		s.NameSetback(earlier)
 	}
 	client := e.Client(read)
-	s.Links = []story.Link{{From: earlier, To: read, Source: scope.Session, Why: wording.RanAfter(client), Short: "same client"}}
+	s.Links = []story.Link{story.SessionLink(earlier, read, client)}
 	s.Context = []string{fmt.Sprintf("%s ran %s at %s, and then %s at %s.",
 		client, s.Ref(earlier), positionText(e, earlier), s.Ref(read), positionText(e, read))}
 	switch missed := f.Ops[0]; {

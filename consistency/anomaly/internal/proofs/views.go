@@ -115,9 +115,7 @@ func tellStep(s *story.Story, step spec.Step) (l story.Link, said string) {
 		l.Why = wording.ToName + " was written after its client had seen " + wording.FromName
 		return l, fmt.Sprintf("%s ran %s after %s, which comes after %s", e.Client(step.To), to, s.Ref(step.Read), from)
 	case spec.StepSession:
-		l.Source = scope.Session
-		l.Why = wording.RanAfter(e.Client(step.From))
-		l.Short = "same client"
+		l = story.SessionLink(step.From, step.To, e.Client(step.From))
 		return l, s.Clause(l)
 	}
 	l.Source = scope.Hinted

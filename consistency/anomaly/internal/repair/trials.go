@@ -56,18 +56,15 @@ func (d *Diagnosis) hypotheses() (list []Hypothesis) {
 			continue
 		}
 		name := d.nameOf(x)
-		add := func(names *[]string) {
-			*names = algo.AppendNew(*names, name)
-		}
-		add(&all)
+		all = algo.AppendNew(all, name)
 		if d.IsWrite(x) {
-			add(&changers)
+			changers = algo.AppendNew(changers, name)
 		}
 		if !d.isRead(x) && (d.view.Read != nil || d.IsWrite(x) || d.view.Info[x] || slices.Contains(d.Refused, x)) {
-			add(&writers)
+			writers = algo.AppendNew(writers, name)
 		}
 		if !d.view.Info[x] && (d.isRead(x) || d.view.Read == nil || slices.Contains(d.Refused, x)) {
-			add(&readers)
+			readers = algo.AppendNew(readers, name)
 		}
 	}
 	addKind := func(kind Kind, names []string) {

@@ -20,13 +20,9 @@ func (r *Replay) Lock() *story.Story {
 	holders := algo.Filter(missed, acquires)
 	switch {
 	case e.IsUpdate(r.Culprit) && !acquires(r.Culprit):
-		s := r.NewStory(taxonomy.NotHolder, missed)
-		r.SayRefusal(s)
-		return s
+		return r.Refused(taxonomy.NotHolder, missed...)
 	case !acquires(r.Culprit) || 2*len(holders) <= len(algo.Filter(missed, e.IsUpdate)):
-		s := r.NewStory(taxonomy.Impossible, missed)
-		r.SayRefusal(s)
-		return s
+		return r.Refused(taxonomy.Impossible, missed...)
 	}
 	u := holders[0]
 	s := r.NewStory(taxonomy.TwoHolders, missed, u)

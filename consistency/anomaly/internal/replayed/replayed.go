@@ -44,9 +44,9 @@ func (r *Replay) NewStory(name string, missed []int32, key ...int32) *story.Stor
 	return s
 }
 
-// Refused tells in which state the model refuses the culprit, and why.
-func (r *Replay) Refused(name string) *story.Story {
-	s := r.NewStory(name, nil)
+// Refused tells in which state the model refuses the culprit, and why. missed is as for NewStory.
+func (r *Replay) Refused(name string, missed ...int32) *story.Story {
+	s := r.NewStory(name, missed)
 	r.SayRefusal(s)
 	return s
 }

@@ -2,7 +2,10 @@ package scope
 
 // This file has the ways to number an operation other than by its position in the Scope.
 
-import "pinyon/consistency/anomaly/internal/opset"
+import (
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/internal/algo"
+)
 
 // HistoryIndex is the index of an operation in the recorded history, where failed operations count too.
 type HistoryIndex int32
@@ -21,9 +24,5 @@ func (c *Case) PositionOf(i HistoryIndex) SubjectPosition {
 // Indexes turns positions into indexes into the history. They are plain numbers, as Recording takes them, and are
 // also the positions in the View of Case.WithFailed.
 func (sc *Scope) Indexes(ops []int32) []int32 {
-	at := make([]int32, len(ops))
-	for i, x := range ops {
-		at[i] = sc.View.Ops[x]
-	}
-	return at
+	return algo.Map(ops, func(x int32) int32 { return sc.View.Ops[x] })
 }

@@ -71,16 +71,7 @@ func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wordi
 	if unit == wording.InVersions && bound.Time >= 0 && bound.Versions >= 0 && lag.Exceeds(bound) {
 		s.Detail = wording.LagText(lag, late, unit) + " behind, which breaks " + brokenBounds(lag, bound)
 	}
-	s.Detail = nodeWas(s) + s.Detail
-}
-
-// nodeWas returns the words that precede the lag in a title, such as "n2 was ", or "" if the culprit has no node.
-func nodeWas(s *story.Story) string {
-	v := s.Explorer.View
-	if node := v.NodeName[v.Node[s.Culprit]]; node != "" {
-		return wording.Clip(node, wording.MaxQuoted) + " was "
-	}
-	return ""
+	s.Detail = s.NodeWas() + s.Detail
 }
 
 // brokenBounds names those of a bound in time and a bound in versions that lag exceeds. It does not say that the other
@@ -323,7 +314,7 @@ func tellMissed(e *cores.Explorer, x int32, source, missed []int32, lag history.
 			s.SayHidden([]story.Link{story.HardLink(e.Scope, w, boundWrite)})
 		}
 	}
-	late := realTimeLink(e, boundWrite, x)
+	late := story.RealTimeLink(e.Scope, boundWrite, x)
 	s.Links = append(s.Links, late, story.Closing(x, boundWrite, "but "+wording.FromName+" did not see "+wording.ToName))
 	if hinted {
 		s.SayHidden([]story.Link{story.HardLink(e.Scope, x, boundWrite)})

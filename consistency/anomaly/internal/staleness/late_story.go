@@ -10,7 +10,6 @@ import (
 
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
-	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
@@ -64,7 +63,7 @@ func (l *lateRead) tell() *story.Story {
 	s.AnyStart = true
 	l.setTitle(s)
 
-	acknowledged := realTimeLink(e, first, l.read)
+	acknowledged := story.RealTimeLink(e.Scope, first, l.read)
 	s.Links = []story.Link{
 		acknowledged,
 		story.Closing(l.read, first, "but "+wording.FromName+" fits the state before "+wording.ToName),
@@ -137,14 +136,14 @@ func (l *lateRead) setTitle(s *story.Story) {
 	shown.Time = cmp.Or(shown.Time, -1)
 	lagText := wording.LagText(shown, phrase.Duration(int64(l.lag.Time)), wording.InVersions)
 	s.Stale = &story.Stale{Versions: int(l.lag.Versions), Late: int64(l.lag.Time)}
-	s.Detail = nodeWas(s) + lagText + " behind"
+	s.Detail = s.NodeWas() + lagText + " behind"
 	if bound := BoundOf(e, l.read); bound != nil && l.lag.Exceeds(*bound) {
 		setLag(s, l.lag, *bound, l.boundWrite(), wording.InVersions)
 		_, s.Bound.Whole = e.Case.Level.StalenessBound()
 	}
 	if !l.isCertain {
 		s.Stale = nil // it holds only lower bounds
-		s.Detail = nodeWas(s) + "about " + strings.TrimPrefix(s.Detail, nodeWas(s))
+		s.Detail = s.NodeWas() + "about " + strings.TrimPrefix(s.Detail, s.NodeWas())
 	}
 }
 
@@ -175,12 +174,4 @@ func roundUp(d time.Duration) time.Duration {
 		unit *= 10
 	}
 	return (d + unit - 1) / unit * unit
-}
-
-// realTimeLink is the link from a write to a read that was called later, whether or not the level orders the two.
-func realTimeLink(e *cores.Explorer, write, read int32) story.Link {
-	gap := e.Gap(write, read)
-	return story.Link{
-		From: write, To: read, Source: scope.RealTime, Why: wording.StartedAfter(gap), Short: gap + "later",
-	}
 }

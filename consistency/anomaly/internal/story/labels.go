@@ -84,7 +84,6 @@ func numbersTransactions(c *scope.Case) bool {
 // Other operations with steps are named by their client.
 func (s *Story) TxnRef(x int32) string {
 	e := s.Explorer
-	ops := []Op{}
 	if e.Subject.Transactional && slices.Contains(s.Ops, x) {
 		return s.Label(x)
 	}
@@ -92,10 +91,7 @@ func (s *Story) TxnRef(x int32) string {
 		!slices.Contains(s.Ops, x) {
 		return e.Client(x)
 	}
-	for _, y := range s.Ops {
-		ops = append(ops, Describe(e.Subject, y))
-	}
-	return e.Client(x) + " (" + Places(ops)[slices.Index(s.Ops, x)] + ")"
+	return e.Client(x) + " (" + PlaceAmong(e.Subject, x, s.Ops...) + ")"
 }
 
 // CellName names a cell in a sentence: "key x".

@@ -27,16 +27,28 @@ type Link struct {
 // HardLink is the link of a, which precedes b.
 func HardLink(sc *scope.Scope, a, b int32) Link {
 	why := sc.Reason(a, b)
-	l := Link{From: a, To: b, Source: scope.SourceOf(why)}
-	switch l.Source {
+	source := scope.SourceOf(why)
+	switch source {
 	case scope.RealTime:
-		l.Why, l.Short = wording.StartedAfter(sc.Gap(a, b)), sc.Gap(a, b)+"later"
+		return RealTimeLink(sc, a, b)
 	case scope.Session:
-		l.Why, l.Short = wording.RanAfter(sc.Client(a)), "same client"
-	default:
-		l.Why, l.Short = wording.Clip(why.Name+": "+why.Why(a, b), 4*wording.MaxQuoted), string(l.Source)
+		return SessionLink(a, b, sc.Client(a))
 	}
-	return l
+	return Link{From: a, To: b, Source: source, Short: string(source),
+		Why: wording.Clip(why.Name+": "+why.Why(a, b), 4*wording.MaxQuoted)}
+}
+
+// RealTimeLink is the link from a to b, which was called after a returned, whether or not the level orders the two.
+func RealTimeLink(sc *scope.Scope, a, b int32) Link {
+	gap := sc.Gap(a, b)
+	return Link{From: a, To: b, Source: scope.RealTime, Short: gap + "later",
+		Why: wording.ToName + " started " + gap + "after " + wording.FromName + " returned"}
+}
+
+// SessionLink is the link from a to b, which the same client ran later.
+func SessionLink(a, b int32, client string) Link {
+	return Link{From: a, To: b, Source: scope.Session, Short: "same client",
+		Why: client + " ran " + wording.ToName + " after " + wording.FromName}
 }
 
 // ValueLink is the link from the write w to the operation x, which saw its value.

@@ -56,6 +56,12 @@ func Places(ops []Op) []string {
 	return places
 }
 
+// PlaceAmong says where to find the operation at position x of s, in a form that tells it from the others.
+func PlaceAmong(s *spec.Subject, x int32, others ...int32) string {
+	all := algo.AppendNew([]int32{x}, others...)
+	return Places(algo.Map(all, func(y int32) Op { return Describe(s, y) }))[0]
+}
+
 // PlacesAndForm is Places, and also reports whether the operations are named by their ids.
 func PlacesAndForm(ops []Op) (places []string, areIDs bool) {
 	byID, byLine := make([]string, len(ops)), make([]string, len(ops))
@@ -97,11 +103,16 @@ func (s *Story) Ref(x int32) string {
 	case algo.All(alike, func(y int32) bool { return v.Process[y] != v.Process[x] }):
 		return name + " by " + e.Client(x)
 	}
-	ops := []Op{Describe(e.Subject, x)}
-	for _, y := range opset.Without(others, []int32{x}) {
-		ops = append(ops, Describe(e.Subject, y))
+	return name + " (" + PlaceAmong(e.Subject, x, others...) + ")"
+}
+
+// NodeWas returns the words that precede the lag in a title, such as "n2 was ", or "" if the culprit has no node.
+func (s *Story) NodeWas() string {
+	v := s.Explorer.View
+	if node := v.NodeName[v.Node[s.Culprit]]; node != "" {
+		return wording.Clip(node, wording.MaxQuoted) + " was "
 	}
-	return name + " (" + Places(ops)[0] + ")"
+	return ""
 }
 
 // ValueText is wording.ValueText, keeping the part of v that matters.

@@ -57,10 +57,7 @@ func TriedEveryCommitOrder(e *cores.Explorer) *story.Story {
 	if e.Registers != nil && d.Strength <= txn.ReadCommitted && len(d.Readers) == 1 && !d.NeedsOrder {
 		return nil // no committed write has the value that was read, and the patterns for registers say more
 	}
-	ops := opset.Union(d.Readers, d.Others)
-	if needed := (cores.Core{Ops: ops, Seeds: d.Readers, IsTrimmed: true}); e.Violates(needed) {
-		e.Core = needed
-	}
+	e.Accept(cores.Core{Ops: opset.Union(d.Readers, d.Others), Seeds: d.Readers, IsTrimmed: true})
 	e.SupportOracles()
 	s := story.New(e, taxonomy.Impossible, opset.Last(e.Returns(d.Readers), 1)[0], algo.SortedFunc(e.Core.Ops, e.ByCall)...)
 	if d.NeedsOrder {
@@ -112,7 +109,7 @@ func tellDiagnosis(s *story.Story, d exhaustive.Diagnosis, level *txn.Level) {
 		s.Conclusion = fmt.Sprintf("%s explains %s, even if uncommitted updates count.", noOrder, results)
 	case d.Strength == txn.ReadCommitted:
 		s.Conclusion = fmt.Sprintf("%s has committed versions that explain %s.", noOrder, results)
-		suspectFailedUpdate(s, d)
+		suspectFailedUpdate(s, d.Readers)
 	case d.Strength == txn.MonotonicView:
 		nameAs(sawOneWriteAndMissedOne)
 		broken = "saw a write of another transaction, and in a later step missed a write of that same transaction"
@@ -210,11 +207,11 @@ func sourcesOfOrder(e *cores.Explorer) string {
 
 // suspectFailedUpdate points at a failed update that would explain the only wrong read. Where
 // values do not show whose update a read saw, that is only a suspicion.
-func suspectFailedUpdate(s *story.Story, d exhaustive.Diagnosis) {
-	if len(d.Readers) != 1 {
+func suspectFailedUpdate(s *story.Story, readers []int32) {
+	if len(readers) != 1 {
 		return
 	}
-	if found := origins.FailedWrite(s.Explorer, d.Readers[0], history.Absent); found != nil {
+	if found := origins.FailedWrite(s.Explorer, readers[0], history.Absent); found != nil {
 		op := found.Failed
 		failure := origins.SayFailure(s.Explorer.Case, op.At)
 		s.Advice = []string{fmt.Sprintf("%s (op %d) would explain it, but %s.", wording.Quote(op.Text), op.ID, failure)}

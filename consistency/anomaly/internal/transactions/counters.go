@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/cores"
-	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
@@ -67,12 +66,6 @@ func tellUnreachedCounter(e *cores.Explorer, f *txn.Flaw) *story.Story {
 // transaction added it, so a failed addition that would explain the result is only mentioned as advice.
 func tellSums(e *cores.Explorer) *story.Story {
 	s := story.Unnamed(e)
-	if ops := e.Returns(e.Proof.Ops); len(ops) == 1 {
-		if failed := origins.FailedWrite(e, ops[0], history.Absent); failed != nil {
-			op := failed.Failed
-			s.Advice = []string{fmt.Sprintf("%s (op %d) would explain it, but %s.",
-				wording.Quote(op.Text), op.ID, origins.SayFailure(e.Case, op.At))}
-		}
-	}
+	suspectFailedUpdate(s, e.Returns(e.Proof.Ops))
 	return s
 }

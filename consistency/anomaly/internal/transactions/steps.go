@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -126,14 +127,12 @@ func (s recordedStep) Text(uses *spec.CellUses, rows int, cells []int32) string 
 		return "add " + use.Value.Label() + " to " + step.Key.Label()
 	}
 	list := use.List
-	elems := []string{}
+	var elems []string
 	if len(list) > shown+1 {
 		elems = []string{".."}
 		list = list[len(list)-shown:]
 	}
-	for _, v := range list {
-		elems = append(elems, v.Label())
-	}
+	elems = append(elems, algo.Map(list, history.Value.Label)...)
 	return "read " + step.Key.Label() + " = [" + strings.Join(elems, " ") + "]"
 }
 

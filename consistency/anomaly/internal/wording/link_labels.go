@@ -15,14 +15,6 @@ const (
 	ToName   = "\x00to\x00"
 )
 
-// StartedAfter is the Why of a link by real time. gap is the result of Scope.Gap.
-func StartedAfter(gap string) string {
-	return ToName + " started " + gap + "after " + FromName + " returned"
-}
-
-// RanAfter is the Why of a link by the order of a client's own operations.
-func RanAfter(client string) string { return client + " ran " + ToName + " after " + FromName }
-
 // DistinctVerbs returns the verbs of two operations, given their texts, and reports whether the verbs tell them apart.
 func DistinctVerbs(textA, textB string) (a, b string, distinct bool) {
 	a = leadingVerb(textA)
