@@ -27,10 +27,7 @@ func censusReportOf(in *Input) *censusReport {
 	}
 	r := &censusReport{Complete: in.Census.Complete, Reason: in.Census.Reason, Classes: []classReport{}}
 	for _, class := range in.Census.Classes {
-		ids := make([][]int64, len(class.Cases))
-		for i, transactions := range class.Cases {
-			ids[i] = append(ids[i], algo.Map(transactions, in.Subject.ID)...)
-		}
+		ids := orEmpty(algo.Map(class.Cases, func(ops []int32) []int64 { return algo.Map(ops, in.Subject.ID) }))
 		r.Classes = append(r.Classes, classReport{Name: class.Name, Code: class.Code, Count: len(ids), Cases: ids})
 	}
 	return r

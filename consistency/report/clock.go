@@ -21,7 +21,7 @@ type Clock struct {
 // Clock returns the clock of the history, including its failed operations.
 func (in *Input) Clock() Clock {
 	v := in.Subject.View
-	about := in.about()
+	about := in.About()
 	c := Clock{Timed: !v.Untimed && !about.Untimed}
 	isEmpty := true
 	include := func(invoke, ret int64) {
@@ -50,8 +50,8 @@ func (in *Input) Clock() Clock {
 	return c
 }
 
-// about returns the header and the notes of the history, which are empty if it has none.
-func (in *Input) about() *history.About {
+// About returns the header and the notes of the history, which are empty if it has none.
+func (in *Input) About() *history.About {
 	switch {
 	case in.Raw != nil:
 		return &in.Raw.About

@@ -6,7 +6,6 @@ package report
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pinyon/consistency"
@@ -34,7 +33,7 @@ func (in *Input) Extent() *anomaly.Extent {
 	}
 	x := in.explanations()
 	x.extending.Do(func() {
-		hasFaults := len(anomaly.Faults(in.about())) > 0
+		hasFaults := len(anomaly.Faults(in.About())) > 0
 		if extent := in.findExtent(a, hasFaults); extent.Count > 1 || hasFaults {
 			x.extent = extent
 		}
@@ -118,13 +117,13 @@ func (in *Input) sentencesOfExtent() []string {
 	w := in.wordsFor(extent)
 	list := []string{w.howMany(), w.first()}
 	// A pending operation has no return from which to count.
-	if w.clock.Timed && extent.First.Return != nil && len(anomaly.Faults(in.about())) > 0 {
+	if w.clock.Timed && extent.First.Return != nil && len(anomaly.Faults(in.About())) > 0 {
 		list = append(list, w.precedingFault(), w.afterHealing(), w.amongFaults())
 	}
 	if w.clock.Timed {
 		list = append(list, w.ending())
 	}
-	return readable(slices.DeleteFunc(list, func(sentence string) bool { return sentence == "" }))
+	return readable(withoutEmpty(list))
 }
 
 // extentWords writes the sentences about an Extent. Each method returns "" if it has nothing to say.

@@ -247,19 +247,16 @@ func reportOf(in *Input) fileReport {
 	return f
 }
 
-func orEmpty(list []string) []string {
+func orEmpty[T any](list []T) []T {
 	if list == nil {
-		return []string{}
+		return []T{}
 	}
 	return list
 }
 
 // engines names what decided, once each.
 func engines(v *spec.Verdict) string {
-	names := map[string]bool{}
-	for i := range v.Parts {
-		names[v.Parts[i].Engine] = true
-	}
+	names := algo.SetOf(v.Parts, func(p spec.Part) string { return p.Engine })
 	delete(names, "")
 	return strings.Join(algo.SortedKeys(names), "+")
 }
@@ -292,9 +289,7 @@ func keyReportOf(in *Input, p *spec.Part, a *anomaly.Anomaly) keyReport {
 		if p.Proof.Name != "" {
 			k.Proof.Process = p.Process
 		}
-		for _, x := range p.Proof.Ops {
-			k.Proof.Pattern = append(k.Proof.Pattern, operationOf(in, x))
-		}
+		k.Proof.Pattern = algo.Map(p.Proof.Ops, func(x int32) operation { return operationOf(in, x) })
 	}
 	if p.Explain != nil {
 		k.Explanation = explanationReportOf(in, p.Explain)
@@ -304,11 +299,9 @@ func keyReportOf(in *Input, p *spec.Part, a *anomaly.Anomaly) keyReport {
 }
 
 func edgeReports(in *Input, edges []spec.Edge) []edgeReport {
-	reports := []edgeReport{}
-	for _, e := range edges {
-		reports = append(reports, edgeReport{operationOf(in, e.From), operationOf(in, e.To), e.Source, history.Readable(e.Why)})
-	}
-	return reports
+	return orEmpty(algo.Map(edges, func(e spec.Edge) edgeReport {
+		return edgeReport{operationOf(in, e.From), operationOf(in, e.To), e.Source, history.Readable(e.Why)}
+	}))
 }
 
 func stepReports(in *Input, steps []spec.Step) (reports []stepReport) {
@@ -321,9 +314,8 @@ func stepReports(in *Input, steps []spec.Step) (reports []stepReport) {
 func explanationReportOf(in *Input, e *spec.Explanation) *explanationReport {
 	r := &explanationReport{
 		Operation: optionalOperation(in, e.Op), Previous: optionalOperation(in, e.Before), AtReturn: e.AtReturn, State: history.Readable(e.State),
-		Prefix: []int64{}, Forced: edgeReports(in, e.Forced), Refused: []refusalReport{},
+		Prefix: orEmpty(algo.Map(e.Prefix, in.Subject.ID)), Forced: edgeReports(in, e.Forced), Refused: []refusalReport{},
 	}
-	r.Prefix = append(r.Prefix, algo.Map(e.Prefix, in.Subject.ID)...)
 	for _, no := range e.Refused {
 		one := refusalReport{Operation: operationOf(in, no.Op), After: optionalOperation(in, no.After), Why: history.Readable(no.Why)}
 		if no.Demander != nil {

@@ -132,6 +132,16 @@ func failureOf(in *Input, p *spec.Part, a *anomaly.Anomaly) *junitReason {
 	return &junitReason{Message: in.Headline(p) + ": " + in.reason(p, a), Text: strings.Join(lines, "\n")}
 }
 
+// fail gives c the reason for a verdict other than a pass. What is wrong with the store is a failure, and all else an
+// error.
+func (c *junitCase) fail(verdict Outcome, reason *junitReason) {
+	if verdict.blamesStore() {
+		c.Failure = reason
+	} else {
+		c.Error = reason
+	}
+}
+
 func (s *junitSuite) add(c junitCase) {
 	s.Tests++
 	if r := cmp.Or(c.Failure, c.Error, c.Skipped); r != nil {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -72,18 +73,17 @@ func rungWords(r consistency.Rung) string {
 }
 
 func ladderSummary(l *consistency.Ladder) (lines []string) {
-	strongest := "none"
-	if len(l.Strongest) > 0 {
-		var names []string
-		for _, r := range l.Rungs {
-			if slices.Contains(l.Strongest, r.Level) {
-				names = append(names, strengthened(r.Oracles, glossed(r.Level)))
-			}
-		}
-		if strongest = strings.Join(names, ", "); l.Oracles != nil { // their names have commas
-			strongest = strings.Join(names, "; ")
+	var names []string
+	for _, r := range l.Rungs {
+		if slices.Contains(l.Strongest, r.Level) {
+			names = append(names, strengthened(r.Oracles, glossed(r.Level)))
 		}
 	}
+	separator := ", "
+	if l.Oracles != nil { // their names have commas
+		separator = "; "
+	}
+	strongest := cmp.Or(strings.Join(names, separator), "none")
 	lines = append(lines, "strongest levels that hold: "+strongest+undecided(l))
 	if words := sessionGuarantees(l); words != "" {
 		label := "session guarantees: "
@@ -147,6 +147,14 @@ func sessionGuarantees(l *consistency.Ladder) string {
 	for _, r := range l.Rungs {
 		switch r.Level {
 		case "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads":
+			switch r.Kind {
+			case spec.Consistent:
+				hold = append(hold, r.Level)
+			case spec.Violation:
+				fail = append(fail, r.Level)
+			default:
+				open = append(open, r.Level)
+			}
 		case "session", "read-your-writes+monotonic-writes":
 			if r.Level == "session" {
 				together = r.Kind
@@ -154,17 +162,6 @@ func sessionGuarantees(l *consistency.Ladder) string {
 			if r.Kind == spec.Violation {
 				broken = append(broken, r.Level)
 			}
-			continue
-		default:
-			continue
-		}
-		switch r.Kind {
-		case spec.Consistent:
-			hold = append(hold, r.Level)
-		case spec.Violation:
-			fail = append(fail, r.Level)
-		default:
-			open = append(open, r.Level)
 		}
 	}
 	switch each := len(hold) > 0 && len(fail)+len(open) == 0; {

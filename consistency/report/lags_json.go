@@ -5,7 +5,10 @@ package report
 // needs hints, has the lag of the replica that served the read behind the writes of all keys. NoTimes, unless
 // empty, says why lags are known only in versions.
 
-import "pinyon/consistency"
+import (
+	"pinyon/consistency"
+	"pinyon/internal/algo"
+)
 
 // lagsReport is Staleness in JSON.
 type lagsReport struct {
@@ -77,11 +80,8 @@ func lagsReportOf(m Staleness) *lagsReport {
 }
 
 func lagTableReportOf(m Staleness, t *consistency.LagTable) lagTableReport {
-	r := lagTableReport{Total: lagRowReportOf(m, t.Total), Nodes: []lagRowReport{}}
-	for _, row := range t.Nodes {
-		r.Nodes = append(r.Nodes, lagRowReportOf(m, row))
-	}
-	return r
+	nodes := algo.Map(t.Nodes, func(row consistency.LagRow) lagRowReport { return lagRowReportOf(m, row) })
+	return lagTableReport{Total: lagRowReportOf(m, t.Total), Nodes: orEmpty(nodes)}
 }
 
 func lagRowReportOf(m Staleness, row consistency.LagRow) lagRowReport {

@@ -28,7 +28,7 @@ type PlacedWrite struct {
 // placements returns nil if there is nothing to report.
 func (in *Input) placements() *consistency.Placements {
 	// A stream that has discarded operations has no order of the whole history.
-	if in.Subject == nil || in.Stream != nil && in.Stream.Partial {
+	if in.Subject == nil || in.Stream.isPartial() {
 		return nil
 	}
 	return consistency.PlacePendingWrites(in.Subject, in.Verdict, in.CheckedLevel, in.CheckedOracles)

@@ -16,6 +16,8 @@ import (
 	"strings"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // plan writes one line for each attempt, indented below the strategy that made it. Keys that were decided
@@ -48,46 +50,34 @@ func (t *text) plan() {
 		return
 	}
 	write(v.Plan, 0)
-	for _, group := range groupByAttempts(v.Parts) {
-		keys := printable(name(v, group.first))
-		if group.others > 0 {
-			keys += " and " + counted(group.others, "other key", "other keys")
+	tried := algo.Filter(v.Parts, func(p spec.Part) bool { return len(p.Plan) > 0 })
+	for _, alike := range groupBy(tried, planWithoutStates) {
+		keys := printable(name(v, &alike[0]))
+		if others := len(alike) - 1; others > 0 {
+			keys += " and " + counted(others, "other key", "other keys")
 		}
 		t.line("  %-12s %s%s", "", strings.Repeat("  ", splitDepth+1), keys)
-		write(group.attempts, splitDepth+2)
+		write(sumOfPlans(alike), splitDepth+2)
 	}
 }
 
-// A keyGroup is some keys on which the same strategies were tried, with the same results.
-type keyGroup struct {
-	first    *spec.Part     // the first of the keys
-	others   int            // how many more there are
-	attempts []spec.Attempt // with States summed over the keys
+// planWithoutStates returns a text that is the same for parts whose attempts differ only in their numbers of states.
+func planWithoutStates(p spec.Part) string {
+	return phrase.Join(p.Plan, "", func(a spec.Attempt) string {
+		a.States = 0
+		return a.Decider + describeAttempt(a)
+	})
 }
 
-// groupByAttempts groups the parts whose attempts differ only in their numbers of states. It leaves out
-// parts without attempts.
-func groupByAttempts(parts []spec.Part) (groups []*keyGroup) {
-	bySignature := map[string]*keyGroup{}
-	for i := range parts {
-		p := &parts[i]
-		var signature strings.Builder // the text of p's attempts, without the states
-		for _, a := range p.Plan {
-			a.States = 0
-			signature.WriteString(a.Decider + describeAttempt(a))
-		}
-		if group := bySignature[signature.String()]; group != nil {
-			group.others++
-			for k, a := range p.Plan {
-				group.attempts[k].States += a.States
-			}
-		} else if len(p.Plan) > 0 {
-			group = &keyGroup{first: p, attempts: slices.Clone(p.Plan)}
-			groups = append(groups, group)
-			bySignature[signature.String()] = group
+// sumOfPlans returns the attempts that some parts share, each with the sum of its states.
+func sumOfPlans(parts []spec.Part) []spec.Attempt {
+	attempts := slices.Clone(parts[0].Plan)
+	for _, p := range parts[1:] {
+		for i, a := range p.Plan {
+			attempts[i].States += a.States
 		}
 	}
-	return groups
+	return attempts
 }
 
 // describeAttempt returns the result of an attempt in words, such as "ran out of time (900 states)".

@@ -198,11 +198,8 @@ func (r *Races) WriteJUnit(w io.Writer) error {
 		suite.add(c)
 	}
 	whole := junitCase{Class: r.Path, Name: "no races", Warnings: strings.Join(r.WarningLines(), "\n")}
-	switch reason := (&junitReason{Message: r.Summary(), Text: r.Stopped}); r.Verdict() {
-	case spec.Violation:
-		whole.Failure = reason
-	case spec.Unknown, spec.Vacuous:
-		whole.Error = reason
+	if verdict := r.Verdict(); verdict != spec.Consistent {
+		whole.fail(OutcomeOf(verdict), &junitReason{Message: r.Summary(), Text: r.Stopped})
 	}
 	suite.add(whole)
 	return writeJUnit(w, []junitSuite{suite})
@@ -215,45 +212,41 @@ type RaceGroup struct {
 }
 
 // Groups returns the pairs that have an example. One that damages several fields goes with the field that most share.
-func (r *Races) Groups() (groups []RaceGroup) {
+func (r *Races) Groups() []RaceGroup {
+	var found []*RacePair
 	pairsWith := map[string]int{}
-	for _, p := range r.Pairs {
-		for _, title := range slices.Compact(algo.Sorted(p.titles())) {
-			pairsWith[title]++
-		}
-	}
-	for i := range r.Pairs {
-		p := &r.Pairs[i]
+	for i, p := range r.Pairs {
 		if p.Example == nil {
 			continue
 		}
-		title := slices.MaxFunc(p.titles(), func(a, b string) int { return cmp.Compare(pairsWith[a], pairsWith[b]) })
-		at := slices.IndexFunc(groups, func(g RaceGroup) bool { return g.Title == title })
-		if at < 0 {
-			at = len(groups)
-			groups = append(groups, RaceGroup{Title: title})
+		found = append(found, &r.Pairs[i])
+		for title := range algo.Set(p.Example.titles()) {
+			pairsWith[title]++
 		}
-		groups[at].Pairs = append(groups[at].Pairs, p)
 	}
-	return groups
+	titleOf := func(p *RacePair) string {
+		return slices.MaxFunc(p.Example.titles(), func(a, b string) int { return cmp.Compare(pairsWith[a], pairsWith[b]) })
+	}
+	return algo.Map(groupBy(found, titleOf), func(pairs []*RacePair) RaceGroup {
+		return RaceGroup{Title: titleOf(pairs[0]), Pairs: pairs}
+	})
 }
 
-// titles returns the titles of the groups to which p could belong.
-func (p *RacePair) titles() []string {
-	switch e := p.Example; {
-	case e == nil:
-		return nil
-	case e.Kind == "hang":
-		return []string{"Calls that hang"}
-	case e.Kind == "outcomes":
-		return []string{"Calls that wrongly succeed or fail"}
-	case e.Kind == "repeated":
-		return []string{"Changes that are made twice"}
-	case e.Kind == "error":
-		return []string{"Calls that get server errors"}
-	case len(e.Fields) == 0 || e.Fields[0].Table != "":
-		return []string{"Wrong data"}
+// raceKinds has, for each RaceExample.Kind, the title of its group and what the headline of its pair says.
+var raceKinds = map[string]struct{ title, what string }{
+	"state":    {"Wrong data", "the data fit no serial order"},
+	"outcomes": {"Calls that wrongly succeed or fail", "the successes and failures fit no serial order"},
+	"hang":     {"Calls that hang", "a call got no reply"},
+	"repeated": {"Changes that are made twice", "a change was committed more often than in any serial order"},
+	"error":    {"Calls that get server errors", "a call got a server error that it gets in no serial order"},
+}
+
+// titles returns the titles of the groups to which the pair of e could belong.
+func (e *RaceExample) titles() []string {
+	title := raceKinds[e.Kind].title
+	if e.Kind != "state" || len(e.Fields) == 0 || e.Fields[0].Table != "" {
+		return []string{title}
 	}
-	ofReads := algo.Filter(p.Example.Fields, func(f RaceField) bool { return f.Table == "" })
-	return phrase.Each(ofReads, func(f RaceField) string { return "Wrong data in " + f.Read + f.Path })
+	ofReads := algo.Filter(e.Fields, func(f RaceField) bool { return f.Table == "" })
+	return phrase.Each(ofReads, func(f RaceField) string { return title + " in " + f.Read + f.Path })
 }

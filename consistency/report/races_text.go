@@ -65,13 +65,7 @@ func (r *Races) WarningLines() (lines []string) {
 func (p *RacePair) Headline() string {
 	what := ""
 	if p.Example != nil {
-		what = fmt.Sprintf("%s in %d of %s", map[string]string{
-			"state":    "the data fit no serial order",
-			"outcomes": "the successes and failures fit no serial order",
-			"hang":     "a call got no reply",
-			"repeated": "a change was committed more often than in any serial order",
-			"error":    "a call got a server error that it gets in no serial order",
-		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"))
+		what = fmt.Sprintf("%s in %d of %s", raceKinds[p.Example.Kind].what, p.Races, counted(p.Rounds, "round", "rounds"))
 	} else if p.Verdict == spec.Consistent {
 		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
 		what = phrase.JoinNonEmpty("; ", what, p.describePauses())

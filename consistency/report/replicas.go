@@ -87,20 +87,12 @@ func (s StuckReplica) String() string {
 
 // Summary gives the last position of each node, and says how many digests were compared.
 func (r *Replicas) Summary() string {
-	var positions []uint64
-	nodesAt := map[uint64][]string{}
-	for _, track := range r.Nodes {
-		if len(track.Samples) == 0 {
-			continue
-		}
-		last := track.Samples[len(track.Samples)-1].Position
-		if nodesAt[last] == nil {
-			positions = append(positions, last)
-		}
-		nodesAt[last] = append(nodesAt[last], track.Node)
-	}
-	places := algo.Map(positions, func(p uint64) string { return fmt.Sprintf("%d on %s", p, phrase.And(nodesAt[p])) })
-	text := "last position " + phrase.JoinNonEmpty(", ", places...)
+	tracks := algo.Filter(r.Nodes, func(track ReplicaTrack) bool { return len(track.Samples) > 0 })
+	last := func(track ReplicaTrack) uint64 { return track.Samples[len(track.Samples)-1].Position }
+	text := "last position " + phrase.Join(groupBy(tracks, last), ", ", func(alike []ReplicaTrack) string {
+		nodes := phrase.Each(alike, func(track ReplicaTrack) string { return track.Node })
+		return fmt.Sprintf("%d on %s", last(alike[0]), phrase.And(nodes))
+	})
 	switch {
 	case r.Diverged != nil:
 		return text + fmt.Sprintf("; digests differed at position %d", r.Diverged.Position)

@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"time"
 
@@ -85,7 +84,7 @@ func (in *Input) reworded(texts []string) []string {
 	if in.Reword == nil {
 		return texts
 	}
-	return slices.DeleteFunc(phrase.Each(texts, in.Reword), func(text string) bool { return text == "" })
+	return withoutEmpty(phrase.Each(texts, in.Reword))
 }
 
 // Rules are the readings in force, whoever named them: a flag, the header, the

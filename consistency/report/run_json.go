@@ -48,18 +48,14 @@ func addRun(in *Input, f *fileReport) {
 }
 
 // addRunCase adds a test case for the run itself to a JUnit suite, if the run's verdict differs from its
-// history's. The other cases are about the history alone. What is wrong with the store is a failure, and all else
-// an error.
+// history's. The other cases are about the history alone.
 func addRunCase(in *Input, s *junitSuite) {
 	if !in.runOverridesVerdict() {
 		return
 	}
 	// Class is JUnit's name for the group of a case, here the history's file.
 	c := junitCase{Class: in.Path, Name: "run"}
-	if verdict, summary := in.Outcome(); verdict.blamesStore() {
-		c.Failure = &junitReason{Message: summary}
-	} else {
-		c.Error = &junitReason{Message: summary}
-	}
+	verdict, summary := in.Outcome()
+	c.fail(verdict, &junitReason{Message: summary})
 	s.add(c)
 }

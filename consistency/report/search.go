@@ -35,8 +35,7 @@ func (in *Input) sentence(p *spec.Part) string {
 	case cycle:
 		return "the required order has a cycle"
 	case p.Proof != nil && p.Proof.Words != "" && !retold(p):
-		first, _, _ := strings.Cut(p.Proof.Words, "\n")
-		return first
+		return phrase.FirstLine(p.Proof.Words)
 	case e != nil && e.Op >= 0:
 		return in.op(e.Op) + " cannot be placed"
 	}

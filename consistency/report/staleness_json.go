@@ -1,6 +1,9 @@
 package report
 
-import "pinyon/consistency"
+import (
+	"pinyon/consistency"
+	"pinyon/internal/algo"
+)
 
 // stalenessReport is the staleness in JSON; ages in time are in ns.
 type stalenessReport struct {
@@ -47,16 +50,12 @@ func stalenessOf(m *consistency.Staleness) *stalenessReport {
 	if m == nil {
 		return nil
 	}
+	named := func(c consistency.StaleCount) staleCount { return staleCountOf(m, c, true) }
 	r := &stalenessReport{
 		Timed: m.Timed, NoTimes: m.NoTimes, Total: staleCountOf(m, m.Total, false),
 		Excluded: staleExcluded{m.Unwritten, m.Unsettled, m.Unnamed, m.Unanswered},
-		Versions: staleBucketsOf(m.Versions), Times: staleBucketsOf(m.Times), Keys: []staleCount{}, Nodes: []staleCount{},
-	}
-	for _, k := range m.Keys {
-		r.Keys = append(r.Keys, staleCountOf(m, k, true))
-	}
-	for _, n := range m.Nodes {
-		r.Nodes = append(r.Nodes, staleCountOf(m, n, true))
+		Versions: staleBucketsOf(m.Versions), Times: staleBucketsOf(m.Times),
+		Keys: orEmpty(algo.Map(m.Keys, named)), Nodes: orEmpty(algo.Map(m.Nodes, named)),
 	}
 	for _, s := range m.Slices {
 		r.OverTime = append(r.OverTime, staleSlice{s.From, s.To, staleCountOf(m, s.StaleCount, false)})

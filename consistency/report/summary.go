@@ -22,8 +22,7 @@ func Summary(v *spec.Verdict) string {
 // that recorded the history has to add, or "".
 func caveats(v *spec.Verdict, ofRun string) string {
 	clauses := algo.Map(v.Warnings(), func(w spec.Remark) string { return w.Brief })
-	clauses = append(clauses, ofRun)
-	clauses = slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" })
+	clauses = withoutEmpty(append(clauses, ofRun))
 	if v.Kind != spec.Consistent || len(clauses) == 0 {
 		return ""
 	}

@@ -136,27 +136,17 @@ func (s *Sweep) Groups() (groups []SweepGroup) {
 // Where says under which stores and faults the group's runs occurred: "5 runs: 3 of etcd under partition,
 // 2 elsewhere". It names at most maxCells cells, those with the most runs first.
 func (g *SweepGroup) Where(maxCells int) string {
-	var cells []string
-	count := map[string]int{} // of runs, by cell
-	for _, r := range g.Runs {
-		if count[r.Cell()] == 0 {
-			cells = append(cells, r.Cell())
-		}
-		count[r.Cell()]++
-	}
-	total := phrase.Number(len(g.Runs)) + " runs"
-	if len(g.Runs) == 1 {
-		total = "1 run"
-	}
+	cells := groupBy(g.Runs, (*SweepRun).Cell)
+	total := counted(len(g.Runs), "run", "runs")
 	if len(cells) == 1 {
-		return total + " of " + cells[0]
+		return total + " of " + g.Runs[0].Cell()
 	}
-	algo.SortStableFunc(cells, func(a, b string) int { return count[b] - count[a] })
+	algo.SortStableFunc(cells, func(a, b []*SweepRun) int { return len(b) - len(a) })
 	var clauses []string
 	rest := len(g.Runs)
-	for _, c := range cells[:min(maxCells, len(cells))] {
-		clauses = append(clauses, phrase.Number(count[c])+" of "+c)
-		rest -= count[c]
+	for _, runs := range cells[:min(maxCells, len(cells))] {
+		clauses = append(clauses, phrase.Number(len(runs))+" of "+runs[0].Cell())
+		rest -= len(runs)
 	}
 	if rest > 0 {
 		clauses = append(clauses, phrase.Number(rest)+" elsewhere")
@@ -204,14 +194,12 @@ func (s *Sweep) JSON(w io.Writer) error {
 // crash or unavailability is a failure. Any other verdict except a pass is an error.
 func (s *Sweep) JUnit(w io.Writer) error {
 	var suites []junitSuite
-	indexByCell := map[string]int{}
-	for i := range s.Runs {
-		r := &s.Runs[i]
-		if _, ok := indexByCell[r.Cell()]; !ok {
-			indexByCell[r.Cell()] = len(suites)
-			suites = append(suites, junitSuite{Name: r.Cell()})
+	for _, runs := range groupBy(s.Runs, func(r SweepRun) string { return r.Cell() }) {
+		suite := junitSuite{Name: runs[0].Cell()}
+		for _, r := range runs {
+			suite.add(r.junitCase())
 		}
-		suites[indexByCell[r.Cell()]].add(r.junitCase())
+		suites = append(suites, suite)
 	}
 	allPassed := !slices.ContainsFunc(s.Runs, func(r SweepRun) bool { return !r.Passed() })
 	if allPassed && s.Verdict != Consistent {
@@ -244,10 +232,6 @@ func (r *SweepRun) junitCase() junitCase {
 	}
 	cause := cmp.Or(strings.Join(titles, "; "), r.Why) // may be ""
 	reason := &junitReason{Message: strings.TrimSuffix(string(r.Verdict)+": "+cause, ": "), Text: strings.Join(lines, "\n")}
-	if r.Verdict.blamesStore() {
-		c.Failure = reason
-	} else {
-		c.Error = reason
-	}
+	c.fail(r.Verdict, reason)
 	return c
 }

@@ -81,32 +81,26 @@ func (s *Sweep) RunsWithLogErrors() (runs []*SweepRun) {
 	return runs
 }
 
-// A faultOfRun is a fault with the name of its run.
+// A faultOfRun is a fault with the store and the name of its run.
 type faultOfRun struct {
 	FaultImpact
-	run string
+	store, run string
 }
 
 // Impacts sums up the faults of all runs by store and kind. Those that hurt most come first: by their longest
 // unavailability, and then by their longest recovery.
 func (s *Sweep) Impacts() []KindImpact {
-	type kind struct{ store, label string }
-	var kinds []kind
-	faults := map[kind][]faultOfRun{}
-	for i := range s.Runs {
-		r := &s.Runs[i]
+	var faults []faultOfRun
+	for _, r := range s.Runs {
 		if r.Statistics == nil {
 			continue
 		}
 		for _, f := range r.Statistics.Faults {
-			k := kind{store: r.Subject(), label: f.Label}
-			if faults[k] == nil {
-				kinds = append(kinds, k)
-			}
-			faults[k] = append(faults[k], faultOfRun{FaultImpact: f, run: r.Name})
+			faults = append(faults, faultOfRun{FaultImpact: f, store: r.Subject(), run: r.Name})
 		}
 	}
-	impacts := algo.Map(kinds, func(k kind) KindImpact { return kindImpact(k.store, k.label, faults[k]) })
+	byKind := groupBy(faults, func(f faultOfRun) [2]string { return [2]string{f.store, f.Label} })
+	impacts := algo.Map(byKind, kindImpact)
 	algo.SortStableFunc(impacts, func(a, b KindImpact) int {
 		return cmp.Or(cmp.Compare(b.Unavailable(), a.Unavailable()), cmp.Compare(b.Recovery.Worst, a.Recovery.Worst))
 	})
@@ -114,9 +108,9 @@ func (s *Sweep) Impacts() []KindImpact {
 }
 
 // kindImpact sums up the faults of one store and kind.
-func kindImpact(store, label string, all []faultOfRun) KindImpact {
+func kindImpact(all []faultOfRun) KindImpact {
 	measured := slices.DeleteFunc(slices.Clone(all), func(f faultOfRun) bool { return f.Overlapped })
-	k := KindImpact{Store: store, Label: label, Overlapped: len(all) - len(measured), Mixed: len(measured) == 0}
+	k := KindImpact{Store: all[0].store, Label: all[0].Label, Overlapped: len(all) - len(measured), Mixed: len(measured) == 0}
 	if k.Mixed {
 		measured = all
 	}

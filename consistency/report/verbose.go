@@ -31,11 +31,7 @@ func (t *text) details() {
 		t.line("               not the default: %s", strings.Join(rules, ", "))
 	}
 	t.statements()
-	rows := make([]*spec.Part, len(v.Parts))
-	for i := range rows {
-		rows[i] = &v.Parts[i]
-	}
-	t.table(rows)
+	t.table(v.Parts)
 	t.plan()
 	t.tested()
 	t.pendingWrites()
@@ -59,7 +55,7 @@ func (t *text) counts() string {
 }
 
 // table writes a line for each part, in columns.
-func (t *text) table(rows []*spec.Part) {
+func (t *text) table(rows []spec.Part) {
 	var key, ops, verdict, states int // widths
 	for _, p := range rows {
 		key, ops = max(key, utf8.RuneCountInString(t.key(p))), max(ops, len(counted(p.Ops, "op", "ops")))
@@ -78,7 +74,7 @@ func (t *text) table(rows []*spec.Part) {
 }
 
 // key names a part in the table.
-func (t *text) key(p *spec.Part) string {
+func (t *text) key(p spec.Part) string {
 	switch {
 	case p.Key != "":
 		return printable(p.Key)

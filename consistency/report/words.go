@@ -48,7 +48,7 @@ func paint(text string, k spec.Kind, on bool) string {
 
 // kindWord is the verdict of one part; what must not be overlooked is in
 // capitals.
-func kindWord(p *spec.Part) string {
+func kindWord(p spec.Part) string {
 	switch {
 	case p.Skipped:
 		return "not checked"

@@ -98,8 +98,7 @@ func drawAnnotations(annotations []Annotation) (template.HTML, error) {
 	if len(annotations) == 0 {
 		return "", nil
 	}
-	var t timeline
-	t.Boxes = append(t.Boxes, algo.Map(annotations, newAnnotationBox)...)
+	t := timeline{Boxes: algo.Map(annotations, newAnnotationBox)}
 	algo.SortStableFunc(t.Boxes, func(a, b annotationBox) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End))
 	})

@@ -81,9 +81,8 @@ func (b builder) document(o Options) (doc *document, err error) {
 	}
 	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)
 	doc.Keys, doc.MoreKeys = b.keyRows(parts)
-	for _, k := range doc.Keys {
-		doc.Stale, doc.Late = doc.Stale || k.Stale > 0, doc.Late || k.Late != ""
-	}
+	doc.Stale = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Stale > 0 })
+	doc.Late = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Late != "" })
 	for _, f := range head(d.Faults, l.Rows) {
 		doc.Faults = append(doc.Faults, Fact{b.clock.Moment(f.Time.from) + " to " + b.clock.Moment(f.Time.to), f.Text})
 	}

@@ -169,13 +169,10 @@ func neighboursByCall(s order.Relation, x int32, among []int32) (before, after i
 }
 
 func sourceOf(s order.Source) anomaly.Source {
-	switch {
-	case s.Hint:
+	if s.Hint {
 		return anomaly.Hinted
-	case s.Name == order.SessionName:
-		return anomaly.Session
 	}
-	return anomaly.Source(s.Name) // real time, or a level's own rule
+	return anomaly.Source(s.Name) // real time, a session, or a level's own rule
 }
 
 // why returns the detail that the script puts into its sentence about an edge (see reasonOf in pane.js). For real

@@ -35,11 +35,7 @@ func (x *Index) Add(in *report.Input, file string) {
 		e.Kind = verdict.Kind().String()
 		e.Text = strings.TrimPrefix(summary, e.Kind+": ")
 		e.Ops = v.Counts.OK + v.Counts.Fail + v.Counts.Info
-		for i := range v.Parts {
-			if v.Parts[i].Kind == spec.Violation {
-				e.Bad++
-			}
-		}
+		e.Bad = algo.Count(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation })
 	}
 	if p := in.FirstViolation(); p != nil {
 		e.Text = in.Headline(p) + ": " + in.Anomaly(p).Title
@@ -56,7 +52,7 @@ func (x *Index) Write(w io.Writer) error {
 	if failed == 0 {
 		title = fmt.Sprintf("%s of %[1]s histories passed", phrase.Number(len(all)))
 	}
-	return render(w, "index.html", func(l limits) (any, error) {
+	return renderWithin(MaxSize, w, "index.html", func(l limits) (any, error) {
 		rows := slices.Clone(head(all, l.Ops))
 		for i, e := range rows {
 			rows[i].Path, rows[i].Text = l.Short(e.Path), l.Long(e.Text)

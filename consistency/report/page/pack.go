@@ -11,7 +11,6 @@ import (
 	"encoding/json"
 	"html/template"
 	"strconv"
-	"strings"
 
 	"pinyon/engine/history"
 )
@@ -34,14 +33,7 @@ func (d *data) omitRepeatedTexts() {
 // asScriptString returns packed data as a string literal in base64. A template would write the same for the bytes
 // themselves, but would search all of it for characters to escape, of which base64 has none.
 func asScriptString(packed []byte) template.JS {
-	var literal strings.Builder
-	literal.Grow(base64.StdEncoding.EncodedLen(len(packed)) + len(`""`))
-	literal.WriteByte('"')
-	encoder := base64.NewEncoder(base64.StdEncoding, &literal)
-	encoder.Write(packed) // a Builder never fails
-	encoder.Close()
-	literal.WriteByte('"')
-	return template.JS(literal.String())
+	return template.JS(`"` + base64.StdEncoding.EncodeToString(packed) + `"`)
 }
 
 // packed returns d as compressed JSON. The quickest compression takes a fraction of the usual time, and is enough

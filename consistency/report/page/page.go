@@ -63,12 +63,7 @@ func Write(w io.Writer, in *report.Input, o Options) error {
 	})
 }
 
-// render writes a template with the most generous limits that fit MaxSize.
-func render(w io.Writer, name string, content func(limits) (any, error)) error {
-	return renderWithin(MaxSize, w, name, content)
-}
-
-// renderWithin is Render for a page that may have size bytes.
+// renderWithin writes a template with the most generous limits that fit size bytes.
 func renderWithin(size int, w io.Writer, name string, content func(limits) (any, error)) error {
 	for _, l := range budgets {
 		c, err := content(l)

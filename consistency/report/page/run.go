@@ -59,9 +59,8 @@ type builder struct {
 }
 
 func newRun(in *report.Input) *run {
-	r := &run{in: in, v: in.Subject.View, clock: in.Clock(), about: cmp.Or(in.Recording.About, &history.About{})}
+	r := &run{in: in, v: in.Subject.View, clock: in.Clock(), about: in.About()}
 	if in.Raw != nil {
-		r.about = &in.Raw.About
 		for i := range in.Raw.Len() {
 			if in.Raw.Outcome(i) == history.Fail {
 				r.failed = append(r.failed, int32(i))
@@ -74,11 +73,8 @@ func newRun(in *report.Input) *run {
 	r.faults = anomaly.Faults(r.about)
 	r.rankKeys()
 	n := r.v.N + len(r.failed)
-	r.byCall = make([]int32, n)
-	calls := make([]int64, n)
-	for x := range int32(n) {
-		r.byCall[x], calls[x] = x, r.events(x).from
-	}
+	r.byCall = algo.Identity(n)
+	calls := algo.Map(r.byCall, func(x int32) int64 { return r.events(x).from })
 	order.SortBy(r.byCall, calls)
 	r.place = order.Places(r.byCall, n)
 	if in.Subject.Transactional && r.failed != nil && in.Recording.Revive != nil {

@@ -106,17 +106,17 @@ func newImpactTable(rows []impactRow, l limits) *impactTable {
 	return table
 }
 
-// newSpreadBar returns the bar of count times with this median and maximum. atLeast says that these are lower bounds.
-func newSpreadBar(count int, median, maximum int64, atLeast bool) durationBar {
-	bar := durationBar{Median: median, Max: maximum, Text: report.OutageText(maximum)}
-	if atLeast {
+// newSpreadBar returns the bar of some times.
+func newSpreadBar(s report.Spread) durationBar {
+	bar := durationBar{Median: s.Median, Max: s.Worst, Text: report.OutageText(s.Worst)}
+	if s.AtLeast {
 		bar.Text = "at least " + bar.Text
 	}
-	if count == 0 {
+	if s.Count == 0 {
 		bar.Text = "not measured"
 	}
-	if maximum > 0 {
-		bar.Note = "median " + report.OutageText(median)
+	if s.Worst > 0 {
+		bar.Note = "median " + report.OutageText(s.Median)
 	}
 	return bar
 }

@@ -28,7 +28,7 @@ import (
 // WriteSweep writes the HTML report of a sweep, which links to the reports of its runs. dir is the directory
 // that will hold it, so that the links can be relative. If dir is "", they are absolute.
 func WriteSweep(w io.Writer, s *report.Sweep, dir string) error {
-	return render(w, "sweep.html", func(l limits) (any, error) {
+	return renderWithin(MaxSize, w, "sweep.html", func(l limits) (any, error) {
 		return sweepBuilder{Sweep: s, dir: realPath(dir), limits: l}.document(), nil
 	})
 }

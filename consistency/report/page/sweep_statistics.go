@@ -93,7 +93,7 @@ func (b sweepBuilder) impacts() *sweepImpacts {
 			row.Note += ", not counting " + phrase.Number(k.Overlapped) + " that overlapped another fault or outage"
 		}
 		for i, spread := range []report.Spread{k.WritesUnavailable, k.ReadsUnavailable, k.Recovery} {
-			row.Bars[i] = newSpreadBar(spread.Count, spread.Median, spread.Worst, spread.AtLeast)
+			row.Bars[i] = newSpreadBar(spread)
 			row.Bars[i].Link = b.link(pages[spread.WorstRun])
 		}
 		rows = append(rows, row)
