@@ -120,7 +120,7 @@ func (k Kind) OnPackets() bool { return k.in(faultkind.Packets) }
 func (k Kind) OnNodes() bool { return k.definition().Name != "" && !k.OnLinks() && k != Command }
 
 // StopsNode reports whether a fault of this kind kills its nodes, and starts them again when its step ends.
-func (k Kind) StopsNode() bool { return k.in(faultkind.Restart, faultkind.Power, faultkind.Damage) }
+func (k Kind) StopsNode() bool { return k.definition().Class.Restarts() }
 
 // CutsPower reports whether k is a power failure, in which writes that were not synced may be lost.
 func (k Kind) CutsPower() bool { return k.in(faultkind.Power) }

@@ -43,30 +43,11 @@ func (o *occupancy) places(step Step) []place {
 	if step.Kind == Action {
 		return nil // an action leaves nothing to take back, and a fault in the middle of one is a good test
 	}
-	any := func(name string) []string {
-		switch name {
-		case Leader:
-			return o.t.Nodes
-		case Every:
-			return o.t.AllNodes()
-		}
-		return []string{name}
-	}
-	var all []place
-	for _, name := range step.Nodes {
-		for _, node := range any(name) {
-			all = append(all, place{link: Link{From: node}})
-		}
-	}
-	for _, l := range step.Links {
-		for _, from := range any(l.From) {
-			for _, to := range any(l.To) {
-				for _, side := range step.Way.sides() {
-					if o.t.linked(from, to) {
-						all = append(all, place{Link{from, to}, side})
-					}
-				}
-			}
+	nodes, links := step.expand(o.t, o.t.Nodes)
+	all := mapped(nodes, func(node string) place { return place{link: Link{From: node}} })
+	for _, l := range links {
+		for _, side := range step.Way.sides() {
+			all = append(all, place{l, side})
 		}
 	}
 	return all

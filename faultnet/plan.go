@@ -82,6 +82,11 @@ func (p *planner) fill(r rhythm, fault func(at, length time.Duration)) {
 	}
 }
 
+// repeated returns the plan that fills a run with one fault.
+func repeated(r rhythm, fault func(p *planner, at, length time.Duration)) func(*planner) {
+	return func(p *planner) { p.fill(r, func(at, length time.Duration) { fault(p, at, length) }) }
+}
+
 func (p *planner) add(s Step) { p.steps = append(p.steps, s) }
 
 // links adds a fault of links, in their order.
@@ -124,19 +129,6 @@ func (p *planner) victim() string {
 	}
 	return p.anyTarget()
 }
-
-func (p *planner) halves()        { p.fill(steady, p.halve) }
-func (p *planner) isolateOne()    { p.fill(steady, p.isolate) }
-func (p *planner) isolateLeader() { p.fill(steady, p.dethrone) }
-func (p *planner) hammerLeader()  { p.fill(rapid, p.dethrone) }
-func (p *planner) majorityRing()  { p.fill(steady, p.ring) }
-func (p *planner) bridge()        { p.fill(steady, p.span) }
-func (p *planner) oneWay()        { p.fill(steady, p.deafen) }
-func (p *planner) flaky()         { p.fill(brief, p.flake) }
-func (p *planner) refuse()        { p.fill(steady, p.turnAway) }
-func (p *planner) pause()         { p.fill(steady, p.stop) }
-func (p *planner) kill()          { p.fill(steady, p.slay) }
-func (p *planner) killAll()       { p.fill(outage, p.slayAll) }
 
 func (p *planner) halve(at, length time.Duration) {
 	half := p.smallerHalf()

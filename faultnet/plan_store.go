@@ -86,7 +86,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 			Doc:  "cut the leader off from one service, while it still reaches all other nodes",
 		},
 		needsServices: true,
-		plan:          (*planner).cutService,
+		plan:          repeated(steady, (*planner).cutLeaderFromService),
 	},
 	{
 		Profile: Profile{

@@ -136,42 +136,49 @@ func (s Step) NeedsLeader() bool {
 // too. When leader is no node of t (nobody leads), what names it falls away; a
 // step that is left without links and nodes does nothing.
 func (s Step) Resolve(t Topology, leader string) Step {
+	var leaders []string
+	if slices.Contains(t.Nodes, leader) {
+		leaders = []string{leader}
+	}
+	nodes, links := s.expand(t, leaders)
+	s.Nodes = appendNew(nil, nodes...)
+	s.Links = appendNew(nil, links...)
+	return s
+}
+
+// expand returns the nodes and links of the step, perhaps with repeats, if Leader stands for each of leaders.
+func (s Step) expand(t Topology, leaders []string) (nodes []string, links []Link) {
 	stands := func(name string) []string {
-		switch {
-		case name == Every:
+		switch name {
+		case Leader:
+			return leaders
+		case Every:
 			return t.AllNodes()
-		case name != Leader:
-			return []string{name}
-		case slices.Contains(t.Nodes, leader):
-			return []string{leader}
 		}
-		return nil
+		return []string{name}
 	}
-	var nodes []string
 	for _, name := range s.Nodes {
-		for _, node := range stands(name) {
-			nodes = appendNew(nodes, node)
-		}
+		nodes = append(nodes, stands(name)...)
 	}
-	var links []Link
 	for _, l := range s.Links {
 		for _, from := range stands(l.From) {
 			for _, to := range stands(l.To) {
 				if t.linked(from, to) {
-					links = appendNew(links, Link{from, to})
+					links = append(links, Link{from, to})
 				}
 			}
 		}
 	}
-	s.Nodes, s.Links = nodes, links
-	return s
+	return nodes, links
 }
 
-func appendNew[T comparable](list []T, x T) []T {
-	if slices.Contains(list, x) {
-		return list
+func appendNew[T comparable](list []T, elements ...T) []T {
+	for _, x := range elements {
+		if !slices.Contains(list, x) {
+			list = append(list, x)
+		}
 	}
-	return append(list, x)
+	return list
 }
 
 // Schedule is what happens to a topology during a run, and where it came from.

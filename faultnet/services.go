@@ -114,8 +114,6 @@ func (p *planner) smallerHalf() []string {
 	return half
 }
 
-func (p *planner) cutService() { p.fill(steady, p.cutLeaderFromService) }
-
 // cutLeaderFromService leaves the leader its peers and its clients, while it loses one service. A leader whose lease
 // is kept there must then step down by itself.
 func (p *planner) cutLeaderFromService(at, length time.Duration) {
