@@ -75,12 +75,17 @@ func (c *circle) every(period time.Duration, f func()) {
 	})
 }
 
-// hint adds a hint to a reply, unless the node was started without hints.
-func (c *circle) hint(r Reply, name string, value any) Reply {
-	if c.Option("hints", "on") != "off" {
-		r.Hints = map[string]any{name: value}
+// Status is that of a node which is always ready, and knows no leader.
+func (c *circle) Status() Status { return Status{Ready: true} }
+
+// sleep waits for d. It reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
 	}
-	return r
 }
 
 // call sends one message and bounds the wait by the node's life.

@@ -59,7 +59,9 @@ func (a *abd) get(ctx context.Context, v version) Reply {
 }
 
 // tagged adds the hint of a register: the stamp of the version.
-func (a *abd) tagged(r Reply, v version) Reply { return a.hint(r, "tag", v.Stamp[:2]) }
+func (a *abd) tagged(r Reply, v version) Reply {
+	return a.withHints(r, map[string]any{"tag": v.Stamp[:2]})
+}
 
 // find asks a majority for the newest version of key.
 func (a *abd) find(ctx context.Context, key string) (version, error) {

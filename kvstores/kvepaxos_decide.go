@@ -67,15 +67,7 @@ func (e *epaxos) preAccept(m epaxosMessage) (epaxosVote, error) {
 
 // hold waits for the time (µs) at which a request is to be ordered.
 func (e *epaxos) hold(t int64) {
-	e.pause(min(time.UnixMicro(t).Sub(e.Clock.Now()), epaxosQueued))
-}
-
-// pause waits, but not longer than the node lives.
-func (e *epaxos) pause(d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-e.life.Done():
-	}
+	sleep(e.life, min(time.UnixMicro(t).Sub(e.Clock.Now()), epaxosQueued))
 }
 
 // accept takes a value over.
@@ -241,7 +233,7 @@ func (e *epaxos) commit(m epaxosMessage, fast bool) error {
 	for _, node := range e.Others() {
 		e.spawn(func() {
 			if e.blind && m.Request != nil && m.Request.F == "put" {
-				e.pause(epaxosLate)
+				sleep(e.life, epaxosLate)
 			}
 			_ = e.call(node, "commit", m, nil, callTimeout)
 		})

@@ -162,28 +162,19 @@ func (t *tarjan) visit(x *epaxosEntry) (missing *epaxosID) {
 	t.number[x], t.low[x] = n, n
 	t.stack = append(t.stack, x)
 	for _, y := range list {
-		switch {
-		case t.number[y] == 0:
+		if t.number[y] == 0 {
 			if missing = t.visit(y); missing != nil {
 				return missing
 			}
-			t.low[x] = min(t.low[x], t.lowest(y))
-		case t.low[y] != 0:
-			t.low[x] = min(t.low[x], t.number[y])
+		}
+		if t.low[y] != 0 {
+			t.low[x] = min(t.low[x], t.low[y])
 		}
 	}
 	if t.low[x] == n {
 		t.pop(x)
 	}
 	return nil
-}
-
-// lowest is what y reaches, or nothing below where its component is known.
-func (t *tarjan) lowest(y *epaxosEntry) int {
-	if t.low[y] == 0 {
-		return t.number[y]
-	}
-	return t.low[y]
 }
 
 // pop takes the component of x from the stack.

@@ -138,8 +138,6 @@ func (n *filesNode) Peer(ctx context.Context, _, kind string, body []byte) ([]by
 	return marshal(n.Do(ctx, r)), nil
 }
 
-func (n *filesNode) Status() Status { return Status{Ready: true} }
-
 func (n *filesNode) Close() error {
 	err := n.circle.Close()
 	if n.mirror != nil {

@@ -146,6 +146,4 @@ func (n *gossipNode) Peer(_ context.Context, _, kind string, body []byte) ([]byt
 	return null, n.store(adds...)
 }
 
-func (n *gossipNode) Status() Status { return Status{Ready: true} }
-
 func (n *gossipNode) Close() error { return errors.Join(n.circle.Close(), n.journal.close()) }

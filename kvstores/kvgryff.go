@@ -102,7 +102,7 @@ func (g *gryff) learned(r Reply, v version, agreed bool) Reply {
 // stamped adds the hint of an operation, and lets the client carry nothing.
 func (g *gryff) stamped(r Reply, s stamp) Reply {
 	r.Carried = null
-	return g.hint(r, "carstamp", s[:])
+	return g.withHints(r, map[string]any{"carstamp": s[:]})
 }
 
 // find asks a majority for the newest version, and says whether it agreed: then

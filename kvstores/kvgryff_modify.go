@@ -87,10 +87,7 @@ func (g *gryff) decide(ctx context.Context, own proposal) (won proposal, exposed
 			}
 		}
 		at.N = max(at.N, high.Promised.N) + 1
-		select {
-		case <-ctx.Done():
-		case <-time.After(rand.N(5 * time.Millisecond)):
-		}
+		sleep(ctx, rand.N(5*time.Millisecond))
 	}
 	return won, exposed, errUndecided
 }

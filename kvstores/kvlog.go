@@ -220,13 +220,13 @@ func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) 
 		if at, known := n.placed(record.ID); known {
 			// It was sent before, and its places in the sequencers' logs say nothing
 			// where another log than the leader's was made final.
-			return n.hinted(okay(nil), map[string]any{"view": at.view})
+			return n.config.withHints(okay(nil), map[string]any{"view": at.view})
 		}
 		if len(view.Members) > 0 && n.raft.Status().Ready {
 			sent = true
 			answers := n.spread(ctx, view, record)
 			if hints := n.enough(view, answers); hints != nil {
-				return n.hinted(okay(nil), hints)
+				return n.config.withHints(okay(nil), hints)
 			}
 			if n.keyed && answers[0].Taken && n.flushed(ctx, view, r.Key) {
 				n.raft.Do(ctx, Request{F: "get", Key: "log"}) // then it is final here too
@@ -248,13 +248,6 @@ func (n *logNode) placed(id string) (placing, bool) {
 	defer n.mutex.Unlock()
 	at, known := n.places[id]
 	return at, known
-}
-
-func (n *logNode) hinted(r Reply, hints map[string]any) Reply {
-	if n.config.Option("hints", "on") != "off" {
-		r.Hints = hints
-	}
-	return r
 }
 
 // appendQuestion and appendAnswer are the messages of an append.
@@ -349,7 +342,7 @@ func (n *logNode) answer(f string, at int64) Reply {
 	case at < end:
 		out = n.final[at]
 	}
-	return n.hinted(okay(out), map[string]any{"view": n.view.Number, "idx": end - 1})
+	return n.config.withHints(okay(out), map[string]any{"view": n.view.Number, "idx": end - 1})
 }
 
 // Status says who leads the view.
@@ -368,5 +361,5 @@ func (n *logNode) Close() error {
 	n.work.Wait()
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	return errors.Join(err, n.seq.close())
+	return errors.Join(err, n.seq.log.close())
 }

@@ -154,5 +154,3 @@ func (n *logNode) Peer(ctx context.Context, from, kind string, body []byte) ([]b
 	}
 	return nil, fmt.Errorf("unknown message kind %q", kind)
 }
-
-func (s *sequencer) close() error { return s.log.close() }

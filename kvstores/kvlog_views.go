@@ -21,7 +21,9 @@ func (n *logNode) order() {
 		case <-tick:
 			ticked = true
 		case <-n.kick:
-			n.gather()
+			if n.keyed { // reads of keys come in numbers, so wait for more that a round of Raft could serve
+				sleep(n.ctx, orderPause)
+			}
 		}
 		n.mutex.Lock()
 		step := logStep{View: n.view.Number, Records: slices.Clone(n.seq.tail)}
@@ -34,18 +36,6 @@ func (n *logNode) order() {
 		if mine && len(step.Records) > 0 {
 			n.raft.Do(n.ctx, Request{Client: client, Seq: seq, F: "put", Key: "log", In: marshal(step)})
 		}
-	}
-}
-
-// gather waits for more that a round of Raft could serve, where that is keys: their
-// reads come in numbers.
-func (n *logNode) gather() {
-	if !n.keyed {
-		return
-	}
-	select {
-	case <-time.After(orderPause):
-	case <-n.ctx.Done():
 	}
 }
 

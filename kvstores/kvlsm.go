@@ -166,7 +166,7 @@ func (n *lsmNode) compact() (effect string, err error) {
 		return "", err
 	}
 	n.spawn(func() {
-		if !n.wait(trimAfter) {
+		if !sleep(n.life, trimAfter) {
 			return
 		}
 		n.mutex.Lock()
@@ -176,16 +176,6 @@ func (n *lsmNode) compact() (effect string, err error) {
 		}
 	})
 	return fmt.Sprintf("keys merged into the table: %d", keys), nil
-}
-
-// wait sleeps for d. It reports false if the node is closed first.
-func (n *lsmNode) wait(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-n.life.Done():
-		return false
-	}
 }
 
 func (n *lsmNode) Peer(ctx context.Context, from, kind string, body []byte) ([]byte, error) {

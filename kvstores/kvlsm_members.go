@@ -109,7 +109,7 @@ func (n *lsmNode) leave(ctx context.Context) (Machine, error) {
 // join gives a new node its table. It tries until it succeeds, or the node is closed.
 func (n *lsmNode) join() {
 	others := n.Others()
-	for attempt := 0; n.wait(copyTime); attempt++ {
+	for attempt := 0; sleep(n.life, copyTime); attempt++ {
 		keys := Machine{}
 		if len(others) > 0 && n.call(others[attempt%len(others)], "join", nil, &keys, 5*time.Second) != nil {
 			continue

@@ -77,9 +77,8 @@ func (n *objectsNode) Do(ctx context.Context, r Request) Reply {
 		end, err = n.journal.append(timed)
 	}
 	n.mutex.Unlock()
-	// Reply only once the journal is on disk up to end. A read waits too, since it may show an unsynced write. settle
-	// does that waiting, and needs only the journal of its book.
-	return (&book{journal: n.journal}).settle(reply, end, err)
+	// Reply only once the journal is on disk up to end. A read waits too, since it may show an unsynced write.
+	return n.journal.settle(reply, end, err)
 }
 
 // Peer answers a request that another node has forwarded, as a message of the kind "do".

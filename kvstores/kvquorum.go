@@ -72,5 +72,3 @@ func (q *quorum) Peer(_ context.Context, _, kind string, body []byte) ([]byte, e
 	}
 	return null, nil
 }
-
-func (q *quorum) Status() Status { return Status{Ready: true} }

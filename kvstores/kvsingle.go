@@ -6,12 +6,6 @@ import (
 	"sync"
 )
 
-// plainStores are the stores without consensus.
-func plainStores() []Store {
-	return []Store{kvsingle(), kvforward(), kvsplit(), kvsync(), kvquorum(), kvabd(), kvtxn(), kvobjects(), kvgossip(),
-		kvfiles(), kvlsm()}
-}
-
 func kvsingle() Store {
 	return Store{
 		Name: "kvsingle", Apart: true,
@@ -72,7 +66,7 @@ func (b *book) do(r Request) Reply {
 	b.mutex.Lock()
 	reply, end, err := b.apply(r)
 	b.mutex.Unlock()
-	return b.settle(reply, end, err)
+	return b.journal.settle(reply, end, err)
 }
 
 // apply carries out a request and notes it; the caller holds the lock, and
@@ -101,9 +95,9 @@ func (b *book) compact() error {
 }
 
 // settle is reply once all that it rests on survives.
-func (b *book) settle(reply Reply, end int64, err error) Reply {
+func (j *journal) settle(reply Reply, end int64, err error) Reply {
 	if err == nil {
-		err = b.journal.sync(end)
+		err = j.sync(end)
 	}
 	if err != nil {
 		return unknown("the journal failed: " + err.Error())

@@ -49,7 +49,8 @@ func (n *logNode) doKeyed(ctx context.Context, r Request) Reply {
 	return n.upToDate(ctx, r.Key, func() Reply {
 		n.mutex.Lock()
 		defer n.mutex.Unlock()
-		return n.hinted(okay(n.data.Get(r.Key)), map[string]any{"view": n.view.Number, "CIdx": int64(len(n.final)) - 1})
+		hints := map[string]any{"view": n.view.Number, "CIdx": int64(len(n.final)) - 1}
+		return n.config.withHints(okay(n.data.Get(r.Key)), hints)
 	})
 }
 

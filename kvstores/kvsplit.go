@@ -119,7 +119,7 @@ func (s *split) lead(r Request) Reply {
 		}
 	}
 	s.book.mutex.Unlock()
-	return s.book.settle(reply, end, err)
+	return s.book.journal.settle(reply, end, err)
 }
 
 func (s *split) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {

@@ -106,6 +106,14 @@ func (c Config) Option(name, otherwise string) string {
 	return otherwise
 }
 
+// withHints adds hints to a reply, unless the node was started without hints.
+func (c Config) withHints(r Reply, hints map[string]any) Reply {
+	if c.Option("hints", "on") != "off" {
+		r.Hints = hints
+	}
+	return r
+}
+
 // Others returns all nodes but this one.
 func (c Config) Others() []string {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n string) bool { return n == c.ID })
@@ -146,7 +154,9 @@ type Status struct {
 
 // Stores returns all fixture stores, sorted by name.
 func Stores() []Store {
-	list := slices.Concat(plainStores(), raftStores(), hintStores())
+	list := append(raftStores(),
+		kvsingle(), kvforward(), kvsplit(), kvsync(), kvquorum(), kvabd(), kvtxn(), kvobjects(), kvgossip(), kvfiles(),
+		kvlsm(), kvgryff(), kvzab(), kvepaxos(), kvepaxosRevisited())
 	slices.SortFunc(list, func(a, b Store) int { return strings.Compare(a.Name, b.Name) })
 	for i, s := range list {
 		if s.Survives == nil && s.Wrong == "" {
@@ -155,9 +165,6 @@ func Stores() []Store {
 	}
 	return list
 }
-
-// hintStores are the stores of protocols whose hints are more than a number.
-func hintStores() []Store { return []Store{kvgryff(), kvzab(), kvepaxos(), kvepaxosRevisited()} }
 
 // Lookup returns the store called name.
 func Lookup(name string) (Store, error) {

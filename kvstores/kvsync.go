@@ -51,8 +51,6 @@ func (s *syncing) Peer(_ context.Context, _, kind string, body []byte) ([]byte, 
 	return null, nil
 }
 
-func (s *syncing) Status() Status { return Status{Ready: true} }
-
 // copies is a replica whose last writer wins, by time.
 type copies struct {
 	mutex sync.Mutex

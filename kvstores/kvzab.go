@@ -263,7 +263,7 @@ func (z *zab) await(ctx context.Context, zxid int64) bool {
 // zxided adds the hint of an answer, which the client also carries.
 func (z *zab) zxided(r Reply, zxid int64) Reply {
 	r.Carried = marshal(zxid)
-	return z.hint(r, "zxid", zxid)
+	return z.withHints(r, map[string]any{"zxid": zxid})
 }
 
 // zabWritten answers a forwarded write: where it stands in the log.

@@ -153,8 +153,7 @@ func (r replica) spread(ctx context.Context, v version) error {
 // store answers the message of that name.
 func (r replica) store(v version) (bool, error) { return true, r.registers.store(v) }
 
-func (r replica) Status() Status { return Status{Ready: true} }
-func (r replica) Close() error   { return errors.Join(r.circle.Close(), r.registers.journal.close()) }
+func (r replica) Close() error { return errors.Join(r.circle.Close(), r.registers.journal.close()) }
 
 // newest returns the newest of some versions, and whether they are all equal.
 func newest(list []version) (v version, agreed bool) {
