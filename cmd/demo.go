@@ -134,8 +134,8 @@ func (f *demoFlags) campaign(a *app) (*harness.Campaign, error) {
 		return nil, err
 	}
 	done := 0
-	return &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Duration: f.duration, Budget: 20 * time.Second,
-		Rate: f.rate, Timeout: 500 * time.Millisecond, Strongest: true,
+	return &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Budget: 20 * time.Second, Strongest: true,
+		Each: harness.Config{Duration: f.duration, Rate: f.rate, Timeout: 500 * time.Millisecond},
 		Done: func(r harness.CaseResult) {
 			done++
 			a.Say("run %d: %s: %s", done, r.Name(), strings.TrimSpace(string(r.Verdict)+" "+r.Why))

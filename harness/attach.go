@@ -127,7 +127,7 @@ func (e Endpoint) String() string {
 // canAttach returns an error if the adapter cannot attach, or if an option was given that applies only to servers
 // which Pinyon starts.
 func (c Claim) canAttach(config adapter.Config) error {
-	if !c.attaches {
+	if !c.Attaches {
 		return fmt.Errorf(`the adapter of %s cannot attach to a running store: its claim lacks "attaches"`, c.Name)
 	}
 	// These are the options that the adapter accepts. Server marks those that configure the server itself.

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/harness/adapter"
 )
 
 func TestAnAdaptersCaveatIsShownWithAnyVerdict(t *testing.T) {
@@ -40,7 +41,7 @@ func TestOnlyAClusterMayHaveANodeThatServesNothing(t *testing.T) {
 
 func TestAdviceAboutReplicasSuitsAClusterFile(t *testing.T) {
 	for disposable, want := range map[bool]string{false: "give only the primary", true: "--level"} {
-		adapter := &program{claim: Claim{Level: "read-committed"}}
+		adapter := &program{claim: Claim{Claim: adapter.Claim{Level: "read-committed"}}}
 		attached := &Attached{Target: adapter, program: adapter, closed: true, disposable: disposable,
 			levelBeforeAttach: "serializable", Endpoints: []Endpoint{{Node: "n2", Replica: "timeline"}}}
 		var summary Summary
@@ -65,7 +66,7 @@ func TestTallyCountsOnlyCaveatsAboutWrites(t *testing.T) {
 }
 
 func TestSweepNamesTheLevelThatWasChecked(t *testing.T) {
-	claimed := Config{Target: &program{claim: Claim{Level: "serializable", Oracles: []string{"postgres"}}}}
+	claimed := Config{Target: &program{claim: Claim{Claim: adapter.Claim{Level: "serializable", Oracles: []string{"postgres"}}}}}
 	chosen := Config{Level: "levels/mine.yaml", Oracles: []string{"oracles/mine.yaml"}}
 	for want, got := range map[string]string{
 		"read-committed":                     claimed.against("read-committed", "read-committed", nil),

@@ -31,15 +31,7 @@ func (l *faultLog) add(list []Evidence) {
 	if l.total > 0 {
 		list = slices.DeleteFunc(list, func(e Evidence) bool { return e.Error == nemesis.TooLate })
 	}
-	for _, e := range list {
-		if e.Inside != nil && l.inside == nil {
-			l.inside = &nemesis.Inside{}
-		}
-		if e.Inside != nil {
-			l.inside.OK += e.Inside.OK
-			l.inside.Writes += e.Inside.Writes
-		}
-	}
+	l.inside = addInside(l.inside, list)
 	l.counts = countFaults(list, l.counts...)
 	l.total = l.total + len(list)
 	l.latest = append(l.latest, list...)

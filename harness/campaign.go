@@ -120,29 +120,17 @@ type Campaign struct {
 	Dir       string // results.jsonl, and a bundle of every run that did not pass; "": nothing is kept
 	Program   string // this binary
 	Parallel  int
-	Duration  time.Duration
 	Budget    time.Duration // of one check
-	Rate      float64       // of cases that name none
-	Mix       Mix           // nil: that of each store
-	Timeout   time.Duration // of one operation
 	Require   []string      // of each run, see pinyon.Options
 	Allow     []string      // likewise; a cluster file adds its own
 	Strongest bool          // find which levels still hold, of a violation
 	First     bool          // find the first impossible return
-	Nodes     int           // 0: each store's default
-	Online    bool          // end each run at its first violation
 	KeepData  bool          // also keep the folders of runs that pass
-	// These are documented at Config.
-	StrictFsync, AllowCrashes, PrivateNetwork bool
-	AllowUnavailable, Converge                bool
-	RecoverWithin, PendingExpires             time.Duration
-	Upgrades                                  []string
-	Durable, MovingClients                    *bool
-	// Model, Level and Oracles replace those of each store's claim, as in Config. The Level of a case takes precedence,
-	// and turns off the claim's oracles.
-	Model, Level string
-	Oracles      []string
-	// ModelCommand is the command line of the program that Model names, if any. It only completes the commands that
+	// Each has the settings that all runs share, except where a case has its own. A case with a Level also turns off
+	// the claim's oracles.
+	Each Config
+
+	// ModelCommand is the command line of the program that Each.Model names, if any. It only completes the commands that
 	// messages advise. The caller must start the program, with StartModelProgram.
 	ModelCommand string
 	// TimeLimit is the time after which no further run begins; 0: no limit.
@@ -157,8 +145,6 @@ type Campaign struct {
 	Done func(CaseResult)
 	// Kept is called with the check of each run whose folder stays, possibly concurrently.
 	Kept func(Case, *pinyon.Result)
-	// disarm, for tests, takes the teeth out of every injector.
-	disarm bool
 }
 
 // Run runs the cases that have no result yet, or failed to run before, and returns the results of all, in the
@@ -334,23 +320,19 @@ func (c *Campaign) withTarget(ctx context.Context, k Case, f func(Target) error)
 
 // config is that of one case, recorded in dir.
 func (c *Campaign) config(t Target, k Case, dir string) Config {
-	cfg := Config{Target: t, Dir: dir, Nodes: c.Nodes, Clients: k.Clients, Keys: k.Keys, Online: c.Online,
-		Rate: cmp.Or(k.Rate, c.Rate), Mix: c.Mix, Duration: cmp.Or(k.Duration, c.Duration), Timeout: c.Timeout, Seed: k.Seed, Faults: k.Faults, Level: k.Level,
-		StrictFsync: c.StrictFsync, AllowCrashes: c.AllowCrashes, PrivateNetwork: c.PrivateNetwork, disarm: c.disarm}
-	cfg.Model = c.Model
-	cfg.Level = cmp.Or(k.Level, c.Level)
-	cfg.Oracles = c.Oracles
-	if k.Level != "" && c.Oracles == nil {
+	cfg := c.Each
+	cfg.Target = t
+	cfg.Dir = dir
+	cfg.Seed = k.Seed
+	cfg.Faults = strings.ReplaceAll(k.Faults, "+", ",")
+	cfg.Clients = cmp.Or(k.Clients, cfg.Clients)
+	cfg.Keys = cmp.Or(k.Keys, cfg.Keys)
+	cfg.Rate = cmp.Or(k.Rate, cfg.Rate)
+	cfg.Duration = cmp.Or(k.Duration, cfg.Duration)
+	cfg.Level = cmp.Or(k.Level, cfg.Level)
+	if k.Level != "" && cfg.Oracles == nil {
 		cfg.Oracles = []string{}
 	}
-	cfg.Faults = strings.ReplaceAll(k.Faults, "+", ",")
-	cfg.Upgrades = c.Upgrades
-	cfg.RecoverWithin = c.RecoverWithin
-	cfg.PendingExpires = c.PendingExpires
-	cfg.AllowUnavailable = c.AllowUnavailable
-	cfg.Converge = c.Converge
-	cfg.Durable = c.Durable
-	cfg.MovingClients = c.MovingClients
 	if k.Drawn != nil {
 		k.Drawn.apply(&cfg)
 	}
@@ -366,11 +348,11 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	r.Ops, r.Answered, r.Unknown, r.Effects = sum.OK+sum.Failed+sum.Unknown, sum.OK, sum.Unknown, sum.Faults
-	r.Unavailable = sum.Unavailable
-	r.Lost = sum.Lost
-	r.Replicas = sum.Replicas.WithoutTracks()
+	r.Unavailable = sum.found.Unavailable
+	r.Lost = sum.found.Lost
+	r.Replicas = sum.found.Replicas.WithoutTracks()
 	r.Statistics = sum.Statistics.ForSweep()
-	if r.Crashes = sum.Crashes; err != nil {
+	if r.Crashes = sum.found.Crashes; err != nil {
 		return err
 	}
 	// An interrupted run gets a moment to show a violation. Otherwise it is repeated when the campaign resumes.
@@ -399,9 +381,8 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
-	faults := algo.Map(sum.Evidence, faultForSweep)
 	dialed := checked.Report.Raw.Header.Nodes
-	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, faults)
+	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, sum.Evidence)
 	r.Against = cfg.against(checked.Report.Raw.Header.Level, v.Level, checked.Report.Raw.Header.Oracles)
 	run := sum.toRun(nil)
 	run.Require = checker.Require
@@ -418,7 +399,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	symptom, failedAt := Symptom(&checked.Report)
 	r.Symptom = symptom
 	r.Events = sum.activity(cfg.Target.Claim()).Events()
-	r.Applied = sweep.FaultsBefore(faults, failedAt)
+	r.Applied = sweep.FaultsBefore(sum.Evidence, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
 		checked.Report.AddRemarks(run.Notices()...)
 		c.Kept(k, checked)
@@ -436,10 +417,6 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return nil // the violation stands without these details
 	}
 	return err
-}
-
-func faultForSweep(e Evidence) sweep.Fault {
-	return sweep.Fault{Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To}
 }
 
 // allowedFor returns the codes of the warnings that a run of t may have.
@@ -496,34 +473,38 @@ type Tally struct {
 // TallyOf counts.
 func TallyOf(list []CaseResult) (t Tally) {
 	for _, r := range list {
-		t.Runs++
-		switch r.Verdict {
-		case report.Consistent:
-			t.Passed++
-		case report.Violation:
-			t.Violations++
-		case report.Unknown:
-			t.Unknown++
-		case report.Vacuous:
-			t.Vacuous++
-		case report.Crashed:
-			t.Crashed++
-		case report.Unavailable:
-			t.Unavailable++
-		default:
-			t.Errors++
-		}
-		if r.Crashes != nil && r.Verdict != report.Crashed {
-			t.AlsoCrashed++
-		}
-		if r.LeftUntested().WritesInFaults {
-			t.Caveats++
-		}
-		for _, f := range r.Effects {
-			t.Verified += f.Verified
-		}
+		t.add(r)
 	}
 	return t
+}
+
+func (t *Tally) add(r CaseResult) {
+	t.Runs++
+	switch r.Verdict {
+	case report.Consistent:
+		t.Passed++
+	case report.Violation:
+		t.Violations++
+	case report.Unknown:
+		t.Unknown++
+	case report.Vacuous:
+		t.Vacuous++
+	case report.Crashed:
+		t.Crashed++
+	case report.Unavailable:
+		t.Unavailable++
+	default:
+		t.Errors++
+	}
+	if r.Crashes != nil && r.Verdict != report.Crashed {
+		t.AlsoCrashed++
+	}
+	if r.LeftUntested().WritesInFaults {
+		t.Caveats++
+	}
+	for _, f := range r.Effects {
+		t.Verified += f.Verified
+	}
 }
 
 // String says what the runs showed, and no more: without a failure in N runs

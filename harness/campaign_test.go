@@ -33,7 +33,7 @@ func TestCampaignGoesOn(t *testing.T) {
 	var mutex sync.Mutex
 	var ran []string
 	campaign := func(dir string) *Campaign {
-		return &Campaign{Dir: dir, Program: nodeProgram(t), Parallel: 2, Duration: 300 * time.Millisecond, Rate: 100, Done: func(r CaseResult) {
+		return &Campaign{Each: Config{Duration: 300 * time.Millisecond, Rate: 100}, Dir: dir, Program: nodeProgram(t), Parallel: 2, Done: func(r CaseResult) {
 			mutex.Lock()
 			defer mutex.Unlock()
 			ran = append(ran, r.Name())
@@ -67,7 +67,7 @@ func TestCampaignGoesOn(t *testing.T) {
 func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	c := &Campaign{Dir: t.TempDir(), Program: nodeProgram(t), Duration: 1200 * time.Millisecond, Rate: 300, First: true, Budget: 20 * time.Second}
+	c := &Campaign{Each: Config{Duration: 1200 * time.Millisecond, Rate: 300}, Dir: t.TempDir(), Program: nodeProgram(t), First: true, Budget: 20 * time.Second}
 	list, err := c.Run(t.Context(), []Case{{Store: "kvquorum", Faults: "halves", Keys: 1, Seed: 1}, {Store: "nobody", Faults: "none", Seed: 1}})
 	must(t, err)
 	if len(list) != 2 || list[0].Verdict != "violation" || list[1].Verdict != "error" || !strings.Contains(list[1].Why, "nobody") {
@@ -90,7 +90,7 @@ func TestCampaignEndsWithItsContext(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &Campaign{Program: nodeProgram(t), Duration: 200 * time.Millisecond, Rate: 50, Done: func(CaseResult) { cancel() }}
+	c := &Campaign{Each: Config{Duration: 200 * time.Millisecond, Rate: 50}, Program: nodeProgram(t), Done: func(CaseResult) { cancel() }}
 	list, err := c.Run(ctx, quickCases())
 	must(t, err)
 	if len(list) == 0 || len(list) == 3 {

@@ -41,50 +41,29 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 		return c, err
 	}
 	// Offers lists the names of all the adapter's workloads. An adapter sends Links as false if its nodes cannot
-	// be made to use proxies, and Attaches if it can use a store that is already running.
+	// be made to use proxies.
 	c = Claim{
-		Name:         sent.Name,
-		Model:        chosen.Model,
-		Level:        chosen.Level,
-		Oracles:      chosen.Oracles,
-		Ops:          chosen.Ops,
-		Read:         chosen.Read,
-		Keys:         chosen.Keys,
-		Workload:     chosen.Name,
-		Workloads:    Offers(sent),
-		generates:    chosen.Generates,
-		Leaderless:   sent.Leaderless,
-		Direct:       sent.Links != nil && !*sent.Links,
-		Ports:        sent.Ports,
-		Unprivileged: sent.Unprivileged,
-		attaches:     sent.Attaches,
-		Recovers:     sent.Recovers,
-		HasState:     sent.HasState,
-		Options:      sent.Options,
-		Nodes:        sent.Nodes,
-		Rate:         sent.Rate,
-		AllowCrashes: sent.AllowCrashes,
-		Failover:     time.Duration(sent.FailoverMS) * time.Millisecond,
-		Timeout:      time.Duration(sent.TimeoutMS) * time.Millisecond,
-		Startup:      time.Duration(sent.StartMS) * time.Millisecond,
+		Claim:     sent,
+		Workload:  chosen.Name,
+		Workloads: Offers(sent),
+		Direct:    sent.Links != nil && !*sent.Links,
+		Survives:  algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),
 
-		RecoverWithin:    time.Duration(sent.RecoverMS) * time.Millisecond,
-		AllowUnavailable: sent.AllowUnavailable,
-		PrimaryOnly:      sent.PrimaryOnly,
-		Converges:        sent.Converges,
-		Durable:          sent.Durable,
-		LosesWrites:      sent.LosesWrites,
-		MovingClients:    sent.MovingClients,
-		Sessions:         sent.Sessions,
-		LogErrors:        sent.LogErrors,
-		Actions:          sent.Actions,
-		Survives:         algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),
-		Moments:          sent.Moments,
-		Files:            sent.Files,
+		Failover:      time.Duration(sent.FailoverMS) * time.Millisecond,
+		Timeout:       time.Duration(sent.TimeoutMS) * time.Millisecond,
+		Startup:       time.Duration(sent.StartMS) * time.Millisecond,
+		RecoverWithin: time.Duration(sent.RecoverMS) * time.Millisecond,
 
 		adapterKnowsMoves: sent.MovingClients != "",
 		origins:           originsInWorkload(sent, chosen),
 	}
+	c.Model = chosen.Model
+	c.Level = chosen.Level
+	c.Oracles = chosen.Oracles
+	c.Ops = chosen.Ops
+	c.Read = chosen.Read
+	c.Keys = chosen.Keys
+	c.Generates = chosen.Generates
 	if err := c.checkValues(sent); err != nil {
 		return c, err
 	}
@@ -115,7 +94,7 @@ func (c Claim) checkValues(sent adapter.Claim) error {
 	switch {
 	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:
 		return errors.New("its claim needs name, model and ops")
-	case !algo.All(c.generates, func(f string) bool { return slices.Contains(c.Ops, f) }):
+	case !algo.All(c.Generates, func(f string) bool { return slices.Contains(c.Ops, f) }):
 		return errors.New("claim: generates lists an operation that is not in ops")
 	case c.Keys < 0 || c.Nodes < 0 || c.Rate < 0 || c.Timeout < 0 || c.Startup < 0:
 		return errors.New("claim: keys, nodes, rate, timeout_ms and start_ms must not be negative")

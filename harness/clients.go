@@ -67,6 +67,7 @@ func (c *Config) newLoad(
 		Clients:      l.Load,
 		Work:         l.Work,
 		Promises:     c.promises(),
+		StoreErr:     c.targetErr,
 		State:        stateAsker(c.Target, cl),
 		Clock:        clock,
 		Granularity:  sum.Granularity,
@@ -80,19 +81,25 @@ func (c *Config) newLoad(
 		FirstReaders: firstReaders,
 		Say:          c.Say,
 	}
-	if target, ok := c.Target.(interface{ Err() error }); ok {
-		run.StoreErr = target.Err
-	}
 	l.checks = checks.New(ctx, run)
 	l.Listeners = []func(clients.Attempt){l.observer.Add, l.checks.Observe}
 	return l, nil
 }
 
+// targetErr says why the target's adapter answers no more, or returns nil.
+func (c *Config) targetErr() error {
+	if target, ok := c.Target.(interface{ Err() error }); ok {
+		return target.Err()
+	}
+	return nil
+}
+
 // observe starts to gather the statistics of a load.
 func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, error) {
 	claim := c.Target.Claim()
-	patterns, err := compileLogErrors(claim)
-	if err != nil {
+	logErrors, errLogErrors := claim.compile("log_errors", claim.LogErrors)
+	moments, errMoments := claim.compile("moments", claim.Moments)
+	if err := cmp.Or(errLogErrors, errMoments); err != nil {
 		return nil, err
 	}
 	settings := observer.Settings{
@@ -100,14 +107,8 @@ func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, e
 		PrimaryOnly: claim.PrimaryOnly,
 		Continuous:  c.Endless != nil,
 		Logs:        map[string]*nodelog.Log{},
-		LogErrors:   patterns,
-	}
-	for _, text := range claim.Moments {
-		moment, err := regexp.Compile(text)
-		if err != nil {
-			return nil, fmt.Errorf(`the claim of %s has %q in "moments": %w`, claim.Name, text, err)
-		}
-		settings.Moments = append(settings.Moments, moment)
+		LogErrors:   logErrors,
+		Moments:     moments,
 	}
 	for _, id := range cl.StartedNodes() {
 		settings.Logs[id] = cl.Log(id)
@@ -115,12 +116,12 @@ func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, e
 	return observer.Start(settings, l.Clock, l.Work), nil
 }
 
-// compileLogErrors compiles the patterns that a claim adds.
-func compileLogErrors(claim Claim) (patterns []*regexp.Regexp, err error) {
-	for _, text := range claim.LogErrors {
+// compile compiles the patterns in one field of the claim.
+func (c Claim) compile(field string, texts []string) (patterns []*regexp.Regexp, err error) {
+	for _, text := range texts {
 		pattern, err := regexp.Compile(text)
 		if err != nil {
-			return nil, fmt.Errorf(`the claim of %s has %q in "log_errors": %w`, claim.Name, text, err)
+			return nil, fmt.Errorf(`the claim of %s has %q in %q: %w`, c.Name, text, field, err)
 		}
 		patterns = append(patterns, pattern)
 	}

@@ -21,8 +21,8 @@ func TestLastReadsEndWhereNoneCanCome(t *testing.T) {
 	keys := []string{"k0", "k1"}
 	if want := []checks.Unread{
 		{Node: "n2", Keys: keys, Why: "not the server"}, {Node: "n3", Keys: keys, Why: "not the server"},
-	}; !reflect.DeepEqual(sum.Unread, want) {
-		t.Errorf("unread %v, want %v", sum.Unread, want)
+	}; !reflect.DeepEqual(sum.found.Unread, want) {
+		t.Errorf("unread %v, want %v", sum.found.Unread, want)
 	}
 	if sum.Elapsed > 5*time.Second { // the patience of the final reads
 		t.Errorf("it took %s", sum.Elapsed)

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 )
 
 const shortestClusterFile = "cluster: mine\nversion: 1\nstart: serve\nurl: redis://$PINYON_IP:6379\n"
@@ -36,8 +37,7 @@ func TestClusterFileWithInvalidURL(t *testing.T) {
 }
 
 func TestClusterFileOverridesTheAdaptersClaim(t *testing.T) {
-	ofAdapter := Claim{Name: "redis", Nodes: 1, Level: "linearizable", Oracles: []string{"etcd"}, Keys: 9,
-		Direct: true, Recovers: true, AllowCrashes: true}
+	ofAdapter := Claim{Claim: adapter.Claim{Name: "redis", Nodes: 1, Level: "linearizable", Oracles: []string{"etcd"}, Keys: 9, Recovers: true, AllowCrashes: true}, Direct: true}
 	file, err := ParseClusterFile("mine.yaml", []byte(shortestClusterFile))
 	must(t, err)
 	c := file.overrideClaim(ofAdapter)
@@ -70,7 +70,7 @@ func TestClusterFileWithEndpoint(t *testing.T) {
 
 // Without a leader command, only the profiles that are about the leader are refused.
 func TestClusterFileWithoutLeader(t *testing.T) {
-	claim := Claim{Leaderless: true, fromClusterFile: true}
+	claim := Claim{Claim: adapter.Claim{Leaderless: true}, fromClusterFile: true}
 	steps := []faultnet.Step{{Kind: faultnet.Kill, Nodes: []string{faultnet.Leader}}}
 	for profile, refused := range map[string]bool{"isolate-leader": true, "kill": false, "shrunk": false} {
 		config := Config{Target: claiming{claim: claim}}

@@ -122,18 +122,16 @@ func correctRow(s kvstores.Store, options map[string]string, columns []string) R
 	return r
 }
 
-// Cell is what came of one row under one profile.
+// Cell is what came of one row under one profile. Its Violations are the runs that were caught.
 type Cell struct {
-	Runs, Caught, Unknown, Vacuous, Errors int
-	Why                                    string // of the first that is unknown, vacuous or an error
-	Mute                                   int    // runs with cuts in which nobody on the majority side got an answer
-	Crashed                                int    // runs with a crash but no violation
-	Unavailable                            int    // runs in which the store did not recover, unless they count as Caught
+	Tally
+	Why  string // of the first that is unknown, vacuous or an error
+	Mute int    // runs with cuts in which nobody on the majority side got an answer
 }
 
 func (c Cell) String() string {
 	mark := func(s string, n int) string { return s[:min(n, 1)] }
-	return fmt.Sprintf("%d/%d", c.Caught, c.Runs) + mark("?", c.Unknown) + mark("-", c.Vacuous) + mark("!", c.Errors) + mark("x", c.Crashed) +
+	return fmt.Sprintf("%d/%d", c.Violations, c.Runs) + mark("?", c.Unknown) + mark("-", c.Vacuous) + mark("!", c.Errors) + mark("x", c.Crashed) +
 		mark("u", c.Unavailable)
 }
 
@@ -185,38 +183,22 @@ func Demo(ctx context.Context, c *Campaign, rows []Row, seeds int) (*Matrix, err
 }
 
 func (m *Matrix) caught(row int) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(m.Cells[row])), func(c *Cell) bool { return c.Caught > 0 })
+	return slices.ContainsFunc(slices.Collect(maps.Values(m.Cells[row])), func(c *Cell) bool { return c.Violations > 0 })
 }
 
 func (m *Matrix) add(row int, r CaseResult) {
 	c := cmp.Or(m.Cells[row][r.Faults], &Cell{})
 	m.Cells[row][r.Faults] = c
-	c.Runs++
 	if r.Cuts > 0 && r.Served == 0 {
 		c.Mute++
-	}
-	switch r.Verdict {
-	case report.Consistent:
-	case report.Violation:
-		c.Caught++
-	case report.Unknown:
-		c.Unknown++
-	case report.Vacuous:
-		c.Vacuous++
-	case report.Crashed:
-		c.Crashed++
-	case report.Unavailable:
-		if m.Rows[row].Unavailable {
-			c.Caught++
-		} else {
-			c.Unavailable++
-		}
-	default:
-		c.Errors++
 	}
 	if r.Verdict != report.Violation {
 		c.Why = cmp.Or(c.Why, r.Why)
 	}
+	if r.Verdict == report.Unavailable && m.Rows[row].Unavailable {
+		r.Verdict = report.Violation
+	}
+	c.add(r)
 	m.Against[row] = cmp.Or(r.Against, m.Against[row])
 	if m.Strongest[row] == nil && len(r.Strongest) > 0 {
 		m.Strongest[row] = r.Strongest
@@ -243,10 +225,10 @@ func (m *Matrix) Broken() (broken []string, vacuous bool) {
 				say("%s under %s: %d of %d runs crashed: %s", r.name(), p, c.Crashed, c.Runs, c.Why)
 			case c.Unavailable > 0 && r.Bug == "":
 				say("%s under %s: %d of %d runs did not recover: %s", r.name(), p, c.Unavailable, c.Runs, c.Why)
-			case c.Caught > 0 && (r.Correct || slices.Contains(r.Clean, p)):
-				say("%s under %s: unexpected violation in %d of %d runs", r.name(), p, c.Caught, c.Runs)
-			case c.Caught < c.Runs && slices.Contains(r.Always, p):
-				say("%s under %s: caught in only %d of %d runs, expected all", r.name(), p, c.Caught, c.Runs)
+			case c.Violations > 0 && (r.Correct || slices.Contains(r.Clean, p)):
+				say("%s under %s: unexpected violation in %d of %d runs", r.name(), p, c.Violations, c.Runs)
+			case c.Violations < c.Runs && slices.Contains(r.Always, p):
+				say("%s under %s: caught in only %d of %d runs, expected all", r.name(), p, c.Violations, c.Runs)
 			}
 			if r.Majority && c.Mute > 0 {
 				say("%s under %s: the majority side of the partitions got no response in %d of %d runs", r.name(), p, c.Mute, c.Runs)

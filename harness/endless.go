@@ -226,8 +226,7 @@ func (s *continuousRun) start(
 			// TrimRecords bounds the memory and the disk: it forgets the processes that the harness has ended, and
 			// rotates long logs.
 			crashed, err := s.cluster.TrimRecords()
-			t, ok := s.Target.(interface{ Err() error })
-			adapterDied := ok && t.Err() != nil
+			adapterDied := s.targetErr() != nil
 			if adapterDied || crashed && !s.Endless.KeepGoing && !s.promises().AllowCrashes {
 				stop(errLoadDone) // the summary says why
 			}
@@ -327,7 +326,8 @@ func (s *continuousRun) saveFirstViolation(r *pipeline.Result) {
 // save writes the faults and the summary so far, so that the run's directory has a verdict even if the run is
 // killed. The caller holds the mutex.
 func (s *continuousRun) save() {
-	sum := &Summary{violation: s.violation, Unavailable: s.unavailable, Replicas: s.replicas}
+	sum := &Summary{violation: s.violation}
+	sum.found.Run = report.Run{Unavailable: s.unavailable, Replicas: s.replicas}
 	// The summary gets the evidence and the counts of the faults. It is saved with nil for the run's error.
 	s.faults.fill(sum)
 	sum.Statistics = s.observer.Statistics(faultsForStatistics(sum.Evidence))
@@ -423,7 +423,7 @@ func (s *continuousRun) Sync() error {
 	s.sum.Checked = &s.result.Report
 	s.sum.violation = s.violation
 	if s.unavailable != nil {
-		s.sum.Unavailable = s.unavailable
+		s.sum.found.Unavailable = s.unavailable
 	}
 	s.sum.Interrupted = 0 // an interrupt is the normal end of a continuous run
 	// Once the archive has dropped lines, no later check of it can decide what this check could not.

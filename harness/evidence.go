@@ -16,20 +16,23 @@ import (
 // Evidence is what is known of one fault.
 type Evidence = nemesis.Evidence
 
-// faultCaveat returns a caveat for the verdict if no operation, or no write, succeeded inside any of the faults.
-// Otherwise it returns "".
-func faultCaveat(list []Evidence) string {
-	var sum nemesis.Inside
-	faults := 0
+// addInside adds to sum the operations that succeeded inside the faults. A nil sum stays nil if no fault was applied.
+func addInside(sum *nemesis.Inside, list []Evidence) *nemesis.Inside {
 	for _, e := range list {
 		if e.Inside != nil {
-			faults++
+			sum = cmp.Or(sum, &nemesis.Inside{})
 			sum.OK += e.Inside.OK
 			sum.Writes += e.Inside.Writes
 		}
 	}
-	switch {
-	case faults == 0 || sum.Writes > 0:
+	return sum
+}
+
+// faultCaveat returns a caveat for the verdict if no operation, or no write, succeeded inside any of the faults.
+// Otherwise it returns "".
+func faultCaveat(list []Evidence) string {
+	switch sum := addInside(nil, list); {
+	case sum == nil || sum.Writes > 0:
 		return ""
 	case sum.OK == 0:
 		return noOperationInFaults

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 )
 
 // claimOnly is a Target of which only the claim can be used.
@@ -40,7 +41,7 @@ func TestLimitOfARun(t *testing.T) {
 	} {
 		c := test.config
 		c.Timeout = time.Second
-		c.Target = claimOnly{claim: file.overrideClaim(Claim{Model: "kv"})}
+		c.Target = claimOnly{claim: file.overrideClaim(Claim{Claim: adapter.Claim{Model: "kv"}})}
 		got := time.Duration(c.header(Topology(1, 1), 0).PendingExpires)
 		if warnings := c.expiryWarnings(plan); got != test.want || len(warnings) != test.warnings {
 			t.Errorf("want %v and %d warnings, got %v and %q", test.want, test.warnings, got, warnings)

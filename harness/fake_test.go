@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/examplestore"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/runclock"
@@ -47,7 +48,7 @@ func (f *fakeTarget) Offset(context.Context, string) (time.Duration, error) {
 
 func (f *fakeTarget) Claim() Claim {
 	if f.claim.Model == "" {
-		return Claim{Name: "fake", Model: "kv", Level: "linearizable", Ops: examplestore.KVOps, Read: "get"}
+		return Claim{Claim: adapter.Claim{Name: "fake", Model: "kv", Level: "linearizable", Ops: examplestore.KVOps, Read: "get"}}
 	}
 	return f.claim
 }

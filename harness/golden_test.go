@@ -147,23 +147,27 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 		History: filepath.Join("run", "history.jsonl"),
 		OK:      7,
 		Faults:  []FaultCount{{Kind: faultnet.Kill, Planned: 1, Applied: 1}},
-		Unread:  []checks.Unread{{Node: "n2", Keys: []string{"k0"}, Why: "stuck"}, {Node: "n3", Keys: []string{"k0", "k1"}, Why: "refused"}},
-		Crashes: []report.Crash{
-			{Node: "n1", At: 1e9, Status: "exit status 2", Message: "panic: a", Log: "node-n1.log"},
-			{Node: "n3", At: 2e9, Status: "exit status 1", Message: "b", Log: "node-n3.log", Allowed: true},
+		found: checks.Findings{
+			Unread: []checks.Unread{{Node: "n2", Keys: []string{"k0"}, Why: "stuck"}, {Node: "n3", Keys: []string{"k0", "k1"}, Why: "refused"}},
+			Run: report.Run{
+				Crashes: []report.Crash{
+					{Node: "n1", At: 1e9, Status: "exit status 2", Message: "panic: a", Log: "node-n1.log"},
+					{Node: "n3", At: 2e9, Status: "exit status 1", Message: "b", Log: "node-n3.log", Allowed: true},
+				},
+				Unavailable: []report.Unavailability{
+					{Node: "n2", Missed: "read", Waited: 5e9, LastServed: 1e9, Fault: "kill n2",
+						Error: "stuck", Log: "node-n2.log"},
+					{Missed: "write", Waited: 5e9, Allowed: true},
+				},
+				Diverged: "the nodes still disagreed",
+				Lost:     &report.LostWrites{Writes: 3, Keys: 2, Unread: []string{"n2"}, Fails: true},
+				Remarks:  spec.Remarks{remark.NodeUntested.Excused().Warning("a node was silent", "wake it")},
+			},
 		},
-		Unavailable: []report.Unavailability{
-			{Node: "n2", Missed: "read", Waited: 5e9, LastServed: 1e9, Fault: "kill n2",
-				Error: "stuck", Log: "node-n2.log"},
-			{Missed: "write", Waited: 5e9, Allowed: true},
-		},
-		Diverged:   "the nodes still disagreed",
-		Lost:       &report.LostWrites{Writes: 3, Keys: 2, Unread: []string{"n2"}, Fails: true},
 		Notices:    []string{"something is odd"},
 		Statistics: &report.Statistics{},
 
 		warnings:  spec.Remarks{remark.Caveat.Warning("one thing was not tested", "try again")},
-		found:     report.Run{Remarks: spec.Remarks{remark.NodeUntested.Excused().Warning("a node was silent", "wake it")}},
 		violation: "found earlier",
 		undecided: "interrupted",
 	}

@@ -56,7 +56,7 @@ func TestSwarmMovesClientsOnlyWhereAllowed(t *testing.T) {
 func TestMovesThatCannotBeMadeAreRefused(t *testing.T) {
 	never := storeClaiming(nil)
 	never.claim.MovingClients = adapter.NoMoves
-	ids := claiming{claim: Claim{Model: "client-monotonic-ids", Ops: []string{"generate"}}}
+	ids := claiming{claim: Claim{Claim: adapter.Claim{Model: "client-monotonic-ids", Ops: []string{"generate"}}}}
 	for _, c := range []Config{
 		{Target: never}, {Target: ids}, {Target: storeClaiming(nil), Nodes: 1}, {Target: storeClaiming(nil), Clients: 3},
 	} {

@@ -25,7 +25,7 @@ func TestSummaryAccountsForEveryError(t *testing.T) {
 }
 
 func TestInvalidPatternForLogErrors(t *testing.T) {
-	if _, err := compileLogErrors(Claim{LogErrors: []string{"("}}); err == nil {
+	if _, err := (Claim{}).compile("log_errors", []string{"("}); err == nil {
 		t.Error("an invalid pattern was accepted")
 	}
 }

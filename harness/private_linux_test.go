@@ -33,8 +33,8 @@ func runUntil(t *testing.T, c Config, what string, isEnough func(*Summary, spec.
 		sum := recorded(t, c)
 		verdict, err := checkFile(t, sum.History)
 		must(t, err)
-		if len(sum.Crashes) > 0 {
-			t.Fatalf("crashes: %+v", sum.Crashes)
+		if len(sum.found.Crashes) > 0 {
+			t.Fatalf("crashes: %+v", sum.found.Crashes)
 		}
 		if isEnough(sum, verdict.Kind) {
 			return sum

@@ -72,7 +72,7 @@ func openProgram(
 }
 
 func (p *program) setClaim(a adapter.Claim) (err error) {
-	if p.claim, err = claimOf(a, p.config.Workload); p.claim.generates != nil {
+	if p.claim, err = claimOf(a, p.config.Workload); p.claim.Generates != nil {
 		p.claim.generate = p.Generate
 	}
 	return err

@@ -102,7 +102,7 @@ func TestDisarmedRunIsVacuous(t *testing.T) {
 	if len(sum.Faults) != 1 || sum.Faults[0].Applied == 0 || sum.Faults[0].Verified != 0 || sum.Vacuous() == "" {
 		t.Errorf("faults %+v, vacuous: %q", sum.Faults, sum.Vacuous())
 	}
-	c := &Campaign{Program: nodeProgram(t), Duration: time.Second, Rate: 200, disarm: true}
+	c := &Campaign{Each: Config{Duration: time.Second, Rate: 200, disarm: true}, Program: nodeProgram(t)}
 	m, err := Demo(t.Context(), c, []Row{{Store: "kvraft", Columns: []string{"kill"}, Correct: true}}, 1)
 	must(t, err)
 	if broken, vacuous := m.Broken(); !vacuous || len(broken) == 0 {

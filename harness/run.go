@@ -275,9 +275,7 @@ func (r *run) summarize() {
 	sum.moves = r.load.Moves
 	sum.Notices = slices.Concat(sum.Notices, c.shortfalls(r.plan), r.nemesis.RecoveryNotices(),
 		r.cluster.Notices(r.plan))
-	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
-		r.err = errors.Join(r.err, t.Err())
-	}
+	r.err = errors.Join(r.err, c.targetErr())
 	notices, bypassed := r.bypasses()
 	sum.Notices = append(sum.Notices, notices...)
 	r.err = errors.Join(r.err, r.faultErr, bypassed, r.recorder.Err(), r.file.Sync())

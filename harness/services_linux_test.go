@@ -85,11 +85,11 @@ func TestCrashOfAServiceIsReported(t *testing.T) {
 		"services:\n  strict: {"+keys+"}\n  lax: {allow_crashes: true, "+keys+"}\n")
 	must(t, err)
 	var sum *Summary
-	for d := 300 * time.Millisecond; sum == nil || len(sum.Crashes) < 2 && d < 20*time.Second; d *= 2 {
+	for d := 300 * time.Millisecond; sum == nil || len(sum.found.Crashes) < 2 && d < 20*time.Second; d *= 2 {
 		sum = recorded(t, Config{Target: target, Duration: d, Rate: 50})
 	}
 	var got []string
-	for _, crash := range sum.Crashes {
+	for _, crash := range sum.found.Crashes {
 		got = append(got, fmt.Sprint(crash.Node, " ", crash.Allowed, " ", crash.Message))
 		if !exists(filepath.Join(filepath.Dir(sum.History), crash.Log)) {
 			t.Errorf("the log %s was not saved", crash.Log)

@@ -14,14 +14,14 @@ func TestTheHeaderHasTheSessionsOfTheClaim(t *testing.T) {
 		given Config
 		want  string
 	}{
-		{Claim{Level: "sequential", MovingClients: adapter.OneSession}, Config{}, "client"},
-		{Claim{Level: "sequential", MovingClients: adapter.OneSession, Sessions: "process"}, Config{}, "process"},
-		{Claim{Level: "sequential", MovingClients: adapter.SessionPerNode}, Config{}, "process"},
-		{Claim{Level: "sequential", Sessions: "client"}, Config{}, "client"},
-		{Claim{Level: "sequential"}, Config{}, ""},
-		{Claim{MovingClients: adapter.OneSession}, Config{}, ""},
-		{Claim{MovingClients: adapter.OneSession}, Config{Level: "sequential"}, ""},
-		{Claim{MovingClients: adapter.OneSession}, Config{Level: "sequential", MovingClients: new(true)}, "client"},
+		{Claim{Claim: adapter.Claim{Level: "sequential", MovingClients: adapter.OneSession}}, Config{}, "client"},
+		{Claim{Claim: adapter.Claim{Level: "sequential", MovingClients: adapter.OneSession, Sessions: "process"}}, Config{}, "process"},
+		{Claim{Claim: adapter.Claim{Level: "sequential", MovingClients: adapter.SessionPerNode}}, Config{}, "process"},
+		{Claim{Claim: adapter.Claim{Level: "sequential", Sessions: "client"}}, Config{}, "client"},
+		{Claim{Claim: adapter.Claim{Level: "sequential"}}, Config{}, ""},
+		{Claim{Claim: adapter.Claim{MovingClients: adapter.OneSession}}, Config{}, ""},
+		{Claim{Claim: adapter.Claim{MovingClients: adapter.OneSession}}, Config{Level: "sequential"}, ""},
+		{Claim{Claim: adapter.Claim{MovingClients: adapter.OneSession}}, Config{Level: "sequential", MovingClients: new(true)}, "client"},
 	} {
 		c.given.Target = claiming{claim: c.claim}
 		if got := c.given.header(faultnet.Topology{}, 1).Sessions; got != c.want {

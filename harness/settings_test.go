@@ -91,7 +91,7 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		if err != nil {
 			return "", err
 		}
-		claim := f.overrideClaim(Claim{Model: "kv"})
+		claim := f.overrideClaim(Claim{Claim: adapter.Claim{Model: "kv"}})
 		claim.origins = nil
 		config := f.parsed.AdapterConfig(adapter.Config{})
 		p := f.parsed

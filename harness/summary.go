@@ -36,30 +36,24 @@ type Summary struct {
 	Links       []faultnet.Counter
 	Granularity int64 // of the clock, ns
 	Elapsed     time.Duration
-	Unread      []checks.Unread // keys without a last read, by node
-	Asked       time.Duration   // how long clients were to work
-	Interrupted time.Duration   // after how long an interrupt ended that; 0: none did
-	Stopped     *Stop           // not nil: a run with Online or Endless was ended by an impossible return
-	Checked     *report.Input   // the verdict on the history of an Endless run; History is then a pattern
-	Unsynced    int64           // bytes that power failures discarded
-	Notices     []string        // problems that do not affect the verdict
-	Crashes     []report.Crash  // the nodes that exited by themselves
-	Left        error           // what could not be removed from an Attached store, and how to do it
+	Asked       time.Duration // how long clients were to work
+	Interrupted time.Duration // after how long an interrupt ended that; 0: none did
+	Stopped     *Stop         // not nil: a run with Online or Endless was ended by an impossible return
+	Checked     *report.Input // the verdict on the history of an Endless run; History is then a pattern
+	Unsynced    int64         // bytes that power failures discarded
+	Notices     []string      // problems that do not affect the verdict
+	Left        error         // what could not be removed from an Attached store, and how to do it
 
-	Unavailable []report.Unavailability // what the store did not serve again after the faults
-	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
-	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
-	Replicas    *report.Replicas        // the comparison of the nodes' states, or nil
-	Statistics  *report.Statistics      // how the store behaved
+	Statistics *report.Statistics // how the store behaved
 
 	clients       int
-	moves         *clients.Moves // nil unless the clients were meant to move
-	loadFailed    bool           // no operation had succeeded when the load ended; the final reads, which wait longer, may have
-	leaderWatched bool           // the observer asked the store who leads
-	warnings      spec.Remarks   // what the load, the faults and the adapter have left untested
-	found         report.Run     // what the checks found; the exported fields take precedence
-	strict        bool           // Config.StrictFsync
-	unwritten     bool           // no node that lost power had used its data folder
+	moves         *clients.Moves  // nil unless the clients were meant to move
+	loadFailed    bool            // no operation had succeeded when the load ended; the final reads, which wait longer, may have
+	leaderWatched bool            // the observer asked the store who leads
+	warnings      spec.Remarks    // what the load, the faults and the adapter have left untested
+	found         checks.Findings // what the checks besides the history found; their notices are in Notices
+	strict        bool            // Config.StrictFsync
+	unwritten     bool            // no node that lost power had used its data folder
 
 	moments map[string]int // how many lines of the logs matched each moment of the claim
 
@@ -118,33 +112,21 @@ func (s *Summary) Print(w io.Writer) {
 		line("%s; checking what was recorded", s.interruption())
 	}
 	s.printFaults(line)
-	observer.PrintStatistics(s.Statistics, s.Crashes, line)
+	observer.PrintStatistics(s.Statistics, s.found.Crashes, line)
 	s.findings().Print(filepath.Dir(s.History), line)
 }
 
 // addFindings adds what the checks besides the history have found.
 func (s *Summary) addFindings(found *checks.Findings) {
-	s.found = found.Run
+	s.found = *found
 	s.found.Remarks = found.Warnings()
-	s.Crashes = found.Crashes
-	s.Unavailable = found.Unavailable
-	s.Diverged = found.Diverged
-	s.Lost = found.Lost
-	s.Replicas = found.Replicas
 	s.Notices = append(s.Notices, found.Notices().Texts()...)
-	s.Unread = found.Unread
 }
 
-// findings returns the findings of the checks, with whatever has been added to the exported fields since.
+// findings returns the findings of the checks, with all notices of the run.
 func (s *Summary) findings() *checks.Findings {
-	found := &checks.Findings{Run: s.found}
-	found.Crashes = s.Crashes
-	found.Unavailable = s.Unavailable
-	found.Diverged = s.Diverged
-	found.Lost = s.Lost
-	found.Replicas = s.Replicas
+	found := new(s.found)
 	remark.Run.Note(found, s.Notices...)
-	found.Unread = s.Unread
 	return found
 }
 

@@ -28,10 +28,12 @@ func (c claiming) Claim() Claim { return c.claim }
 // storeClaiming returns a key-value store with the given actions.
 func storeClaiming(survives []faultnet.Kind, actions ...string) claiming {
 	claim := Claim{
-		Name:     "store",
-		Model:    "kv",
-		Ops:      []string{"get", "put", "cas", "delete"},
-		Read:     "get",
+		Claim: adapter.Claim{
+			Name:  "store",
+			Model: "kv",
+			Ops:   []string{"get", "put", "cas", "delete"},
+			Read:  "get",
+		},
 		Mix:      Mix{{F: "get", Parts: 40}, {F: "put", Parts: 40}, {F: "cas", Parts: 10}, {F: "delete", Parts: 10}},
 		Survives: survives,
 	}
@@ -249,7 +251,7 @@ func TestNounOfEachKind(t *testing.T) {
 
 func TestSwarmKeepsEveryOperationOfACustomWorkload(t *testing.T) {
 	target := storeClaiming(nil)
-	target.claim.generates = []string{"cas"}
+	target.claim.Generates = []string{"cas"}
 	for seed := range uint64(20) {
 		if mix := (Config{Target: target, Faults: "swarm", Seed: seed}).SwarmLoad().Mix; len(mix) != len(target.claim.Mix) {
 			t.Errorf("seed %d draws %v", seed, mix)

@@ -9,6 +9,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/workload"
 )
 
@@ -39,11 +40,7 @@ type Target interface {
 }
 
 // Clocked is a Target whose nodes have a clock that can be shifted.
-type Clocked interface {
-	// Shift sets the offset of the node's clock, and Offset reads it back.
-	Shift(ctx context.Context, address string, offset time.Duration) error
-	Offset(ctx context.Context, address string) (time.Duration, error)
-}
+type Clocked = nemesis.Clocks
 
 // Recoverer is a Target that needs help to recover from faults, if its claim says so. For example, an operator has to
 // restore the quorum of some stores after a majority was lost.
@@ -65,59 +62,29 @@ type Closer interface{ Close() error }
 
 // Claim is what a store promises, and what of its model it answers.
 type Claim struct {
-	Name    string
-	Model   string
-	Level   string
-	Oracles []string
-	Ops     []string      // the operations that it answers
-	Keys    int           // the number of keys that suits it; 0: any
-	Read    string        // the one that reads a key at the end; "": none does
-	Initial history.Value // Absent: the model's own
-	// What is known of the store beforehand, to refuse faults that cannot hit it.
-	Leaderless bool // no node ever leads
-	Apart      bool // the nodes do not speak to each other
-	Direct     bool // the nodes bypass the proxies, so only node faults apply
+	// Claim is as the adapter has sent it, but with the model, the level, the oracles, the operations and the keys of
+	// the workload in use. A Target is an Actor if it has Actions, a Recoverer if it Recovers, and Replicated if it
+	// HasState.
+	adapter.Claim
 
-	Ports        []string         // each node's ports besides the client port
-	Unprivileged bool             // under root, run the nodes as the user nobody
-	Startup      time.Duration    // the time limit for startup and for a restart; 0: 20 s and 5 s
-	Failover     time.Duration    // how long the store needs to replace a lost leader; faults last that much longer
-	AllowCrashes bool             // its nodes may exit by themselves
-	Recovers     bool             // it is a Recoverer
-	HasState     bool             // it is Replicated
-	Options      []adapter.Option // those an adapter accepts
+	// These replace the fields of adapter.Claim that are JSON, text or milliseconds. Use only these.
+	Initial       history.Value // Absent: the model's own
+	Mix           Mix
+	Survives      []faultnet.Kind
+	Workloads     []string      // those that --workload may name
+	Direct        bool          // the nodes bypass the proxies, so only node faults apply
+	Startup       time.Duration // the time limit for startup and for a restart; 0: a minute
+	Failover      time.Duration // how long the store needs to replace a lost leader; faults last that much longer
+	Timeout       time.Duration
+	RecoverWithin time.Duration
 
-	pendingExpires time.Duration // that of a cluster file; see Config.PendingExpires
+	Workload string // the one in use; "": the operations are made by their names
+	Apart    bool   // the nodes do not speak to each other
 
-	// These are documented at [adapter.Claim].
-	RecoverWithin    time.Duration
-	AllowUnavailable bool
-	PrimaryOnly      bool
-	Converges        bool
-	Durable          bool
-	LosesWrites      bool
-	MovingClients    string
-	Sessions         string
-	LogErrors        []string
-	Actions          []adapter.Action // if there are any, the Target is an Actor
-	Survives         []faultnet.Kind
-	Moments          []string
-	Files            []string
-
-	// Defaults for the Config fields of the same names.
-	Nodes   int
-	Rate    float64
-	Timeout time.Duration
-	Mix     Mix
-
-	Workload  string   // the one in use; "": the operations are made by their names
-	Workloads []string // those that --workload may name
-
-	generates []string // the operations that generate makes
-	generate  func(adapter.Draft) (workload.Operation, error)
+	pendingExpires time.Duration                                   // that of a cluster file; see Config.PendingExpires
+	generate       func(adapter.Draft) (workload.Operation, error) // makes the operations in Generates
 	// adapterKnowsMoves says that the adapter itself has set MovingClients, and not only a cluster file.
 	adapterKnowsMoves bool
-	attaches          bool // its adapter can attach to a running store
 
 	fromClusterFile bool
 	bugNeedsMoves   bool // it is an example store whose bug only moving clients expose

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 )
 
 // Faults that cannot hit their store are refused before anything starts, and
@@ -43,7 +44,7 @@ func TestVain(t *testing.T) {
 	// A link of a client is one that is used.
 	client := faultnet.Step{At: time.Second, For: time.Second, Kind: faultnet.Drop, Links: []faultnet.Link{{From: "c1", To: "n1"}}}
 	plan := &faultnet.Schedule{Topology: Topology(3, 3), Steps: []faultnet.Step{client}}
-	if err := (&Config{Target: claiming{claim: Claim{Apart: true, Leaderless: true}}}).vain(plan); err != nil {
+	if err := (&Config{Target: claiming{claim: Claim{Claim: adapter.Claim{Leaderless: true}, Apart: true}}}).vain(plan); err != nil {
 		t.Errorf("a link of a client: %v", err)
 	}
 }

@@ -69,7 +69,7 @@ func (c Claim) forWorkload() workload.Claim {
 		Ops:        c.Ops,
 		Read:       c.Read,
 		Initial:    c.Initial,
-		Generates:  c.generates,
+		Generates:  c.Generates,
 		Generate:   c.generate,
 	}
 }

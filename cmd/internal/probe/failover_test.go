@@ -8,6 +8,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/harness/adapter"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -30,7 +31,7 @@ func TestRedisPromisesNothingAcrossAFailover(t *testing.T) {
 		var operations atomic.Int64
 		replicationID := func() int64 { return min(operations.Add(1)/100, int64(failovers)) }
 		c := Config{Scheme: "redis", Dir: t.TempDir(), Rate: 1e6, Timeout: checkTimeLimit * 6}
-		c.Claim = harness.Claim{Name: "redis", Model: "kv", Level: "linearizable", Ops: []string{"get", "put", "cas"}}
+		c.Claim = harness.Claim{Claim: adapter.Claim{Name: "redis", Model: "kv", Level: "linearizable", Ops: []string{"get", "put", "cas"}}}
 		c.Endpoints = []Endpoint{{Node: "n1"}, {Node: "n2"}}
 		c.Open = func(_ context.Context, node string) (harness.Client, error) {
 			return hintingClient{memoryClient{store, node}, replicationID}, nil

@@ -15,6 +15,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/harness/adapter"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -66,7 +67,7 @@ func (c memoryClient) Do(_ context.Context, op harness.Operation) harness.Result
 func (m *memory) probe(ctx context.Context, t *testing.T, replica string, require ...string) (*Report, string) {
 	m.values = map[history.Value][]history.Value{}
 	c := Config{Scheme: "memory", Dir: t.TempDir(), Require: require, Rate: 1e6, Timeout: time.Minute}
-	c.Claim = harness.Claim{Name: "<b>memory", Model: "kv", Level: "linearizable", Ops: []string{"get", "put", "cas"}}
+	c.Claim = harness.Claim{Claim: adapter.Claim{Name: "<b>memory", Model: "kv", Level: "linearizable", Ops: []string{"get", "put", "cas"}}}
 	c.Endpoints = []Endpoint{{Node: "n1", URL: "memory://1"}, {Node: "n2", URL: "memory://2", Replica: replica}}
 	c.Open = func(_ context.Context, node string) (harness.Client, error) { return memoryClient{m, node}, nil }
 	r, err := Run(ctx, c)

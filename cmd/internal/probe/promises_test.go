@@ -13,6 +13,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/harness/adapter"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -122,7 +123,7 @@ func TestAnOptionCanGiveUpAPromise(t *testing.T) {
 		{"custom", "reads", "serializable", 3, "linearizable"},
 	} {
 		p := &probe{}
-		p.Claim = harness.Claim{Name: c.store, Level: "linearizable"}
+		p.Claim = harness.Claim{Claim: adapter.Claim{Name: c.store, Level: "linearizable"}}
 		p.Options = map[string]string{c.option: c.value}
 		p.Endpoints = make([]Endpoint, c.endpoints)
 		if got := p.promisedLevel(); got != c.want {
@@ -146,7 +147,7 @@ func TestTwoWinnersBreakAWeakerPromiseToo(t *testing.T) {
 	effort.Slow(t)
 	m := &memory{values: map[history.Value][]history.Value{}}
 	c := Config{Scheme: "memory", Dir: t.TempDir(), Rate: 1e6, Timeout: time.Minute}
-	c.Claim = harness.Claim{Name: "memory", Level: "ordered-sequential", Ops: []string{"get", "put", "cas"}}
+	c.Claim = harness.Claim{Claim: adapter.Claim{Name: "memory", Level: "ordered-sequential", Ops: []string{"get", "put", "cas"}}}
 	c.Endpoints = []Endpoint{{Node: "n1"}}
 	c.Open = func(_ context.Context, node string) (harness.Client, error) {
 		return grantsAll{memoryClient{m, node}}, nil
@@ -163,7 +164,7 @@ func TestADeclaredLevelIsTheClaim(t *testing.T) {
 	for declared, wantLinearizable := range map[string]bool{"": false, "sequential": false, "linearizable": true} {
 		m := &memory{values: map[history.Value][]history.Value{}}
 		c := Config{Scheme: "nats", Dir: t.TempDir(), Rate: 1e6, Timeout: time.Minute, DeclaredLevel: declared}
-		c.Claim = harness.Claim{Name: "nats", Level: "linearizable", Ops: []string{"get", "put"}}
+		c.Claim = harness.Claim{Claim: adapter.Claim{Name: "nats", Level: "linearizable", Ops: []string{"get", "put"}}}
 		c.Endpoints = []Endpoint{{Node: "n1"}, {Node: "n2"}, {Node: "n3", Replica: "timeline"}}
 		c.Open = func(context.Context, string) (harness.Client, error) { return memoryClient{m, "n1"}, nil }
 		r, err := Run(t.Context(), c)

@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
+	"pinyon/harness/adapter"
 	"pinyon/internal/phrase"
 	"pinyon/kvstores/catalog"
 )
@@ -164,7 +165,7 @@ func (opts *Options) validateFaults(combination string) error {
 		if opened := opts.resolvedStores[name].closedTarget; opened != nil {
 			claims = append(claims, opened.Claim())
 		} else if store, ok := catalog.Lookup(name); ok { // --on kubernetes opens no real store
-			claims = append(claims, harness.Claim{Actions: store.Actions})
+			claims = append(claims, harness.Claim{Claim: adapter.Claim{Actions: store.Actions}})
 		} else if opts.Adapter != "" {
 			return nil // only the adapter in the image knows its actions
 		}

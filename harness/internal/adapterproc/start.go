@@ -49,31 +49,27 @@ const exitWithin = 2 * time.Second
 // function that ends the adapter. The adapter's log is copied to standard error, without secrets. Unlike other
 // adapters it has no supervisor, so it outlives an interrupt or a kill of Pinyon long enough to remove what it wrote.
 func Detached(command []string, out *os.File) (io.WriteCloser, func() error, error) {
-	log, childStderr := io.Pipe()
-	cmd := process.InOwnGroup(exec.Command(command[0], command[1:]...))
-	cmd.Stdout = out
-	cmd.Stderr = childStderr
-	// Wait must not hang if a child of the adapter keeps its standard error open.
-	cmd.WaitDelay = exitWithin
 	childStdin, stdin, err := os.Pipe()
 	if err != nil {
 		return nil, nil, err
 	}
 	defer childStdin.Close()
+	log, awaitLog, err := relayedStderr()
+	if err != nil {
+		return nil, nil, errors.Join(err, stdin.Close())
+	}
+	defer log.Close()
+	cmd := process.InOwnGroup(exec.Command(command[0], command[1:]...))
 	cmd.Stdin = childStdin
+	cmd.Stdout = out
+	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("cannot start %s: %w", command[0], err), stdin.Close())
 	}
-	relayed := make(chan struct{})
-	go func() {
-		defer close(relayed)
-		relayLog(os.Stderr, log)
-	}()
 	return stdin, func() error {
+		defer awaitLog()
 		err := stdin.Close()
 		_ = process.WaitFor(cmd, exitWithin) // the exit status adds nothing to its replies
-		_ = childStderr.Close()
-		<-relayed
 		return err
 	}, nil
 }

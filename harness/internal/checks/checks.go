@@ -1,6 +1,6 @@
 package checks
 
-// This file has the shape that all checks share, and carries them out at the end of a run.
+// This file has the state that all checks share, and carries them out at the end of a run.
 
 import (
 	"context"
@@ -14,16 +14,6 @@ import (
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/workload"
 )
-
-// check is one rule that a store must keep besides its consistency level. A check is made before the load begins, so
-// it may gather evidence during the run.
-type check interface {
-	// await is called once the faults have healed. It may perform operations, and wait for the store to come right.
-	// It is not called if the run was stopped with its faults in place.
-	await(ctx context.Context, found *Findings)
-	// conclude is always called, after all checks have waited. It adds what only the very end can show.
-	conclude(ctx context.Context, found *Findings)
-}
 
 // Cluster is what the checks ask about the nodes.
 type Cluster interface {
@@ -105,7 +95,6 @@ type Ending struct {
 // Checks are the checks of one run, and the evidence that they share.
 type Checks struct {
 	Run
-	list []check // in the order in which they wait and conclude
 
 	ops      workload.ServiceOps
 	services serviceLog
@@ -123,10 +112,8 @@ type Checks struct {
 // New prepares the checks of a run whose load is about to begin. The end of ctx is the user's interrupt.
 func New(ctx context.Context, run Run) *Checks {
 	c := &Checks{Run: run, ops: run.Work.ServiceOps()}
-	c.list = []check{recoveryCheck{c}, &lossCheck{Checks: c}, convergenceCheck{c}, crashCheck{c}}
 	if run.State != nil {
 		c.replicas = c.startReplicaCheck(ctx)
-		c.list = append(c.list, c.replicas)
 	}
 	c.services.addFirstReads(run.FirstReaders)
 	c.stopWatching = context.AfterFunc(ctx, func() { c.interruptedAt.Store(new(time.Now())) })
@@ -160,13 +147,21 @@ func (c *Checks) Finish(ctx context.Context, end Ending) *Findings {
 			c.recovering.creditRecentWrites(end.Faults)
 		}
 	}
+	// First each check may perform operations, and wait for the store to come right.
+	losses := &lossCheck{Checks: c}
 	if end.Healed {
-		for _, check := range c.list {
-			check.await(ctx, found)
-		}
+		c.awaitRecovery(ctx, found)
+		losses.await(ctx, found)
+		c.awaitConvergence(ctx, found)
 	}
-	for _, check := range c.list {
-		check.conclude(ctx, found)
+	if end.Healed && c.replicas != nil {
+		c.replicas.await(ctx, found)
+	}
+	// Then they add what only the very end can show.
+	losses.conclude(ctx, found)
+	c.listCrashes(found)
+	if c.replicas != nil {
+		c.replicas.conclude(found)
 	}
 	return found
 }

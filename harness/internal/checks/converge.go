@@ -95,22 +95,12 @@ type convergence struct {
 	isRunLevel bool
 }
 
-// convergenceCheck finds nodes that do not come to agree.
-type convergenceCheck struct{ *Checks }
-
-func (c convergenceCheck) await(ctx context.Context, found *Findings) {
-	if found.Unavailable != nil || c.recovering.duties() == nil {
-		c.awaitConvergence(ctx, nil, found) // nodes that cannot serve cannot be expected to agree
-	} else {
-		c.awaitConvergence(ctx, c.recovering, found)
+// awaitConvergence reads again until the nodes agree, and puts the result into found.
+func (c *Checks) awaitConvergence(ctx context.Context, found *Findings) {
+	r := c.recovering // nil if nothing can be asked of the store, as after an interrupt
+	if found.Unavailable != nil || r.duties() == nil {
+		r = nil // nodes that cannot serve cannot be expected to agree
 	}
-}
-
-func (convergenceCheck) conclude(context.Context, *Findings) {}
-
-// awaitConvergence reads again until the nodes agree, and puts the result into found. r is nil if nothing can be
-// asked of the store, as after an interrupt.
-func (c *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *Findings) {
 	level := c.runLevel()
 	promised := c.Promises
 	model := workload.ModelEntry(c.Work.Claim.Model).Traits

@@ -11,11 +11,11 @@
 //     making progress.
 //   - Crashes: no node may exit by itself, unless it is excused or crashes are allowed.
 //
-// Start with checks.go. New makes the checks before the load, and Finish carries them out afterwards. Every check has
-// the same two steps: it waits for the store to come right, within a time limit, and then it concludes.
+// Start with checks.go. New makes the checks before the load, and Finish carries them out afterwards. A check may
+// wait for the store to come right, within a time limit, and may conclude when all have waited.
 // All write to one Findings.
 //
-// To add a check, implement the interface check and list it in New. Give its finding a field in report.Run and an
+// To add a check, call it from Finish. Give its finding a field in report.Run and an
 // entry in that type's method Failures. It is then saved, printed, counted in the verdict, and grouped by sweeps.
 //
 // # Design

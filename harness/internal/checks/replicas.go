@@ -192,7 +192,7 @@ func (r *replicaCheck) describeStuck(wait *catchUp, faults []Fault) (list []repo
 	return list
 }
 
-func (r *replicaCheck) conclude(_ context.Context, found *Findings) {
+func (r *replicaCheck) conclude(found *Findings) {
 	r.stopSampling()
 	found.Replicas = r.Replicas()
 	// A node that never gave a state, although others did, may hold no replica.

@@ -145,7 +145,6 @@ func TestVerdictsOnReplicas(t *testing.T) {
 				test.prepare(e)
 			}
 			e.replicas = e.startReplicaCheck(t.Context())
-			e.list = append(e.list, e.replicas)
 			e.finish(t.Context())
 			verdict, text := e.check(t)
 			if text += e.printed(); verdict != test.verdict || !strings.Contains(text, test.text) {

@@ -36,11 +36,9 @@ const (
 	recentWrite     = time.Second            // a write this near to the end of the load shows that the store writes
 )
 
-// recoveryCheck finds what the store does not serve again. It also makes the final reads, on which the later checks
+// awaitRecovery finds what the store does not serve again. It also makes the final reads, on which the later checks
 // rest.
-type recoveryCheck struct{ *Checks }
-
-func (c recoveryCheck) await(ctx context.Context, found *Findings) {
+func (c *Checks) awaitRecovery(ctx context.Context, found *Findings) {
 	r := c.recovering
 	if r != nil {
 		r.awaitWrite(ctx, found)
@@ -58,8 +56,6 @@ func (c recoveryCheck) await(ctx context.Context, found *Findings) {
 		found.Unknown = "interrupted before the store had recovered"
 	}
 }
-
-func (recoveryCheck) conclude(context.Context, *Findings) {}
 
 // recoveryWait is one wait for the store to serve again. A nil *recoveryWait waits for nothing.
 type recoveryWait struct {

@@ -143,11 +143,10 @@ func TestLongLogKeepsItsBeginningAndEnd(t *testing.T) {
 
 	// A follower that is far behind goes on with a whole line, and the run says that it missed some.
 	var others []string
-	c.nodes["n1"].log.Follow(io.SeekStart).Poll(func(got []byte) (done bool) {
+	c.nodes["n1"].log.Follow(io.SeekStart).Poll(func(got []byte) {
 		if string(got) != line {
 			others = append(others, string(got))
 		}
-		return false
 	})
 	if !slices.Equal(others, []string{"-- n1 starts", "first", "panic: last"}) {
 		t.Errorf("a late follower read %.50q", others)

@@ -4,6 +4,7 @@ package examplestore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -113,16 +114,12 @@ func (f *Store) Leader(ctx context.Context, nodes map[string]string) (string, er
 			term[s.Leader] = max(term[s.Leader], s.Term)
 		}
 	}
-	best := ""
-	for _, id := range slices.Sorted(maps.Keys(votes)) {
-		if best == "" || votes[id] > votes[best] || votes[id] == votes[best] && term[id] > term[best] {
-			best = id
-		}
-	}
-	if best == "" && last != nil {
+	if len(votes) == 0 {
 		return "", last
 	}
-	return best, nil
+	return slices.MaxFunc(slices.Sorted(maps.Keys(votes)), func(a, b string) int {
+		return cmp.Or(cmp.Compare(votes[a], votes[b]), cmp.Compare(term[a], term[b]))
+	}), nil
 }
 
 // LeaderViews returns whom each of the nodes n1, n2, ... takes for the leader, or "".

@@ -60,7 +60,7 @@ func (n *Nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 	}
 	release() // the node cannot act while one of its system calls is held
 	in := n.cluster.newInjection(&e.Step)
-	from := n.clock.Now()
+	from := n.Clock.Now()
 	err = in.onEachNode(ctx, n.actOnNode)
 	failed, _ := errors.AsType[nodeErrors](err)
 	asked := slices.DeleteFunc(slices.Clone(e.Step.Nodes), func(id string) bool {
@@ -72,7 +72,7 @@ func (n *Nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 	}
 	e.Applied = true
 	e.From = from
-	e.To = n.clock.Now()
+	e.To = n.Clock.Now()
 	e.Effect = in.effect(asked)
 	e.Verified = e.Effect != ""
 	// An action that failed may have been cut short by a fault, which makes it all the more worth a note.
@@ -99,7 +99,7 @@ func (n *Nemesis) actOnNode(ctx context.Context, h *hit) (err error) {
 		return skippedAction{fmt.Errorf("an earlier %s was still running on %s", at.action, at.node)}
 	}
 	defer n.actions.finish(at)
-	if !n.disarm {
+	if !n.Disarm {
 		h.effect, err = h.act(ctx, at.action, actWithin)
 	}
 	return err

@@ -1,14 +1,18 @@
 package nemesis
 
 import (
+	"context"
 	"errors"
 	"sync/atomic"
 	"testing"
+
+	"pinyon/faultnet"
 )
 
 func TestEveryNodeIsReachedDespiteErrors(t *testing.T) {
 	var reached atomic.Int32
-	err := onNodesAtOnce([]string{"n1", "n2", "n3"}, func(string) error {
+	in := &injection{Step: &faultnet.Step{Nodes: []string{"n1", "n2", "n3"}}}
+	err := in.onEachNode(t.Context(), func(context.Context, *hit) error {
 		reached.Add(1)
 		return errors.New("it does not start")
 	})

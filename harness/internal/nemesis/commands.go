@@ -35,8 +35,8 @@ func runsCommand(s faultnet.Step) bool { return s.Kind == faultnet.Command }
 
 // command returns the user's fault with this name, or nil.
 func (n *Nemesis) command(name string) *Command {
-	if i := slices.IndexFunc(n.commands, func(f Command) bool { return f.Name == name }); i >= 0 {
-		return &n.commands[i]
+	if i := slices.IndexFunc(n.Commands, func(f Command) bool { return f.Name == name }); i >= 0 {
+		return &n.Commands[i]
 	}
 	return nil
 }
@@ -94,11 +94,11 @@ func (n *Nemesis) runCommand(ctx context.Context, f *Command, e *Evidence) error
 	if err = errors.Join(err, pipeReader.Close()); err != nil {
 		return fmt.Errorf("fault %s: %w", f.Name, err)
 	}
-	e.From = n.clock.Now()
+	e.From = n.Clock.Now()
 	if err = n.cluster.doCommand(process.ShellHolding(f.Start, pipeWriter)); err != nil {
 		err = fmt.Errorf("the start command of the fault %s failed: %w", f.Name, err)
 	} else {
-		n.say("%s for %s", f.Name, e.Step.For)
+		n.Say("%s for %s", f.Name, e.Step.For)
 		n.holdCommand(ctx, f, e, pipeWriter)
 	}
 	_ = pipeWriter.Close()
@@ -106,9 +106,9 @@ func (n *Nemesis) runCommand(ctx context.Context, f *Command, e *Evidence) error
 		err = errors.Join(err, fmt.Errorf("the stop command of the fault %s failed, "+
 			"so the fault may still be in place: %w", f.Name, failed))
 	}
-	e.To = n.clock.Now()
+	e.To = n.Clock.Now()
 	// Mark the time of the fault in the history.
-	n.note(history.Note{Name: "fault", From: e.From, To: e.To, Detail: history.String(f.Name)})
+	n.Note(history.Note{Name: "fault", From: e.From, To: e.To, Detail: history.String(f.Name)})
 	return err
 }
 
@@ -119,23 +119,23 @@ func (n *Nemesis) holdCommand(ctx context.Context, f *Command, e *Evidence, pipe
 	endedBefore := n.left
 	n.mutex.Unlock()
 	counters := &n.counters
-	before := counters.snapshot(n.clock.Now())
+	before := counters.snapshot(n.Clock.Now())
 	e.Applied = true
 	// From open to close, e.Inside counts the operations that succeed.
-	e.Inside = counters.open(n.clock.Now())
+	e.Inside = counters.open(n.Clock.Now())
 	async.Sleep(ctx, e.Step.For)
 	counters.close(e.Inside)
 	var effects []string
 	n.mutex.Lock()
 	// If a built-in fault was in place too, that one may have caused whatever the clients saw.
 	if n.entered == endedBefore+1 {
-		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.Topology.Dialed())
+		effects = counters.snapshot(n.Clock.Now()).since(before).worseThan(n.healthy, n.cluster.Topology.Dialed())
 	}
 	n.mutex.Unlock()
 	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(process.ShellHolding(f.Verify, pipeWriter)) == nil {
 		effects = append(effects, "its verify command succeeded")
 	}
-	e.Effect = phrase.Join(effects, "; ", func(s string) string { return s })
+	e.Effect = strings.Join(effects, "; ")
 	e.Verified = effects != nil
 }
 

@@ -136,7 +136,7 @@ func newEchoesOf(t *testing.T, target *fakeTarget, store cluster.Store) *echoes 
 		e.listens[id] = harnesstest.Echo(t)
 		e.proxies().Aim(id, e.listens[id].Addr().String())
 	}
-	n.note = func(note history.Note) {
+	n.Note = func(note history.Note) {
 		e.mutex.Lock()
 		defer e.mutex.Unlock()
 		e.notes = append(e.notes, note)

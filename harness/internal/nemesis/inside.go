@@ -24,8 +24,7 @@ func (n Inside) String() string {
 	return fmt.Sprintf("%d (%s)", n.OK, phrase.Count(int(n.Writes), "write"))
 }
 
-// faultCounters counts successful operations for each fault that is in place, and for each node. The zero value is
-// ready to use.
+// faultCounters counts successful operations for each fault that is in place, and for each node.
 type faultCounters struct {
 	mutex       sync.Mutex
 	activeSince map[*Inside]int64 // maps each active fault's counts to the time at which it began
@@ -36,9 +35,6 @@ type faultCounters struct {
 func (w *faultCounters) open(now int64) *Inside {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if w.activeSince == nil {
-		w.activeSince = map[*Inside]int64{}
-	}
 	n := &Inside{}
 	w.activeSince[n] = now
 	return n
@@ -51,31 +47,22 @@ func (w *faultCounters) close(n *Inside) {
 	delete(w.activeSince, n)
 }
 
-// succeeded counts an operation that has just been acknowledged, for each active fault that began before the
-// operation was called.
-func (w *faultCounters) succeeded(called int64, write bool) {
+// Succeeded counts an operation that a node has just acknowledged: for the node, and for each active fault that began
+// before the operation was called. The times are on the run's clock.
+func (n *Nemesis) Succeeded(node string, called, returned int64, write bool) {
+	w := &n.counters
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	for n, since := range w.activeSince {
+	w.nodes[node] = tally{ops: w.nodes[node].ops + 1, took: w.nodes[node].took + time.Duration(returned-called)}
+	for inside, since := range w.activeSince {
 		if called < since {
 			continue
 		}
-		n.OK++
+		inside.OK++
 		if write {
-			n.Writes++
+			inside.Writes++
 		}
 	}
-}
-
-// served adds a successful operation, and its latency, to the totals of its node. A tally has the number of
-// operations (ops) and the sum of their latencies (took).
-func (w *faultCounters) served(node string, took time.Duration) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	if w.nodes == nil {
-		w.nodes = map[string]tally{}
-	}
-	w.nodes[node] = tally{ops: w.nodes[node].ops + 1, took: w.nodes[node].took + took}
 }
 
 // snapshot returns what the nodes have served from the start of the run until now.
@@ -83,10 +70,4 @@ func (w *faultCounters) snapshot(now int64) serviceStats {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	return serviceStats{lasted: time.Duration(now), nodes: maps.Clone(w.nodes)}
-}
-
-// Succeeded tells the nemesis of an operation that a node has just acknowledged. The times are on the run's clock.
-func (n *Nemesis) Succeeded(node string, called, returned int64, write bool) {
-	n.counters.succeeded(called, write)
-	n.counters.served(node, time.Duration(returned-called))
 }

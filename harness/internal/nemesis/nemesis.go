@@ -16,7 +16,6 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
-	"pinyon/harness/internal/runclock"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -38,12 +37,8 @@ type Nemesis struct {
 	// OnAbsence, if set, is told which nodes a fault has just paused or cut off, if any, and when it is to end.
 	OnAbsence func(nodes []string, back time.Time)
 
-	cluster  *deployment
-	commands []Command
-	clock    runclock.Clock
-	note     func(history.Note)
-	say      func(format string, args ...any)
-	disarm   bool // for tests: nothing is done
+	Settings
+	cluster *deployment
 
 	mutex   sync.Mutex
 	active  []*faultnet.Step       // the faults of links that are under way, in the order in which they began
@@ -53,10 +48,9 @@ type Nemesis struct {
 	entered int                    // the number of faults that have begun, without actions
 	left    int                    // how many of them have ended
 
-	due         atomic.Int64  // the steps that are under way, of those planned to end within the load
-	dueTriggers atomic.Int64  // those of them that have a trigger
-	plannedBy   time.Duration // the planned end of the load, or 0
-	anyVerified atomic.Bool   // some fault has been verified
+	due         atomic.Int64 // the steps that are under way, of those planned to end within the load
+	dueTriggers atomic.Int64 // those of them that have a trigger
+	anyVerified atomic.Bool  // some fault has been verified
 
 	// gate is held by each fault while it is in place: for writing if it must be alone, and otherwise for reading.
 	gate     sync.RWMutex
@@ -110,7 +104,7 @@ func (n *Nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 			list[i].Error = TooLate
 			return
 		}
-		if step.End() <= n.plannedBy {
+		if step.End() <= n.PlannedEnd {
 			n.due.Add(1)
 			defer n.due.Add(-1)
 			if step.Triggered() {
@@ -205,7 +199,7 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 		n.countStops(step.Nodes)
 		defer n.countStops(step.Nodes)
 	}
-	e.Probes, e.From = probes, n.clock.Now()
+	e.Probes, e.From = probes, n.Clock.Now()
 	affectedBefore := n.cluster.AffectedPackets(step.Links)
 	err = n.apply(ctx, in)
 	release()
@@ -215,12 +209,12 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	missed, _ := errors.AsType[nodeErrors](err)
 	e.Applied = err == nil
 	if err == nil {
-		n.say("%s for %s%s", Narrate(step), step.For, narrateFiring(e.Fired))
+		n.Say("%s for %s%s", Narrate(step), step.For, narrateFiring(e.Fired))
 		began := time.Now()
 		if n.OnAbsence != nil {
 			n.OnAbsence(absentNodes(n.cluster.Topology, step), began.Add(step.For))
 		}
-		e.Inside = n.counters.open(n.clock.Now())
+		e.Inside = n.counters.open(n.Clock.Now())
 		n.during(ctx, in, places, e.Probes)
 		async.Sleep(ctx, step.For-time.Since(began))
 		n.counters.close(e.Inside)
@@ -228,7 +222,7 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	// Everything is taken back, also after an error and when ctx has ended.
 	undo := context.WithoutCancel(ctx)
 	err = errors.Join(err, n.undo(undo, in))
-	e.To = n.clock.Now()
+	e.To = n.Clock.Now()
 	leave()
 	e.Packets = n.cluster.AffectedPackets(step.Links) - affectedBefore
 	e.Effect = in.effect(step.Nodes)
@@ -237,7 +231,7 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	n.after(undo, in, places, e.Probes, stopsBefore)
 	if err != nil {
 		e.Error = err.Error()
-		n.say("%s: %v", Narrate(step), err)
+		n.Say("%s: %v", Narrate(step), err)
 	}
 	e.crashed = e.Applied && onlyCrashes(err)
 	e.judge()
@@ -260,7 +254,7 @@ func (n *Nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool)
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.entered == 0 {
-		n.healthy = n.counters.snapshot(n.clock.Now())
+		n.healthy = n.counters.snapshot(n.Clock.Now())
 	}
 	n.entered++
 	return func() {
@@ -275,9 +269,6 @@ func (n *Nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool)
 func (n *Nemesis) countStops(nodes []string) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	if n.stops == nil {
-		n.stops = map[string]int{}
-	}
 	for _, id := range nodes {
 		n.stops[id]++
 	}
@@ -332,7 +323,7 @@ func (n *Nemesis) noteFault(e *Evidence, hit faultnet.Step, effect string, to in
 		}{Action: e.Action, Nodes: hit.Nodes, Effect: effect})
 		detail, _ = history.ParseValue(string(text))
 	}
-	n.note(history.Note{Name: string(e.Kind), From: e.From, To: to, Detail: detail})
+	n.Note(history.Note{Name: string(e.Kind), From: e.From, To: to, Detail: detail})
 }
 
 // place is a link or a node that a fault hits; of a node, the admin's link.
@@ -356,9 +347,6 @@ func (n *Nemesis) turn(nodes []string) (done func()) {
 	var held []*sync.Mutex
 	for _, id := range slices.Sorted(slices.Values(nodes)) { // in one order: no two wait for each other
 		n.mutex.Lock()
-		if n.turns == nil {
-			n.turns = map[string]*sync.Mutex{}
-		}
 		n.turns[id] = cmp.Or(n.turns[id], new(sync.Mutex))
 		held = append(held, n.turns[id])
 		n.mutex.Unlock()
@@ -452,35 +440,13 @@ func (n *Nemesis) slow(ctx context.Context, s *faultnet.Step, p place) bool {
 
 // apply puts a fault in place.
 func (n *Nemesis) apply(ctx context.Context, in *injection) error {
-	if n.disarm {
+	if n.Disarm {
 		return nil
 	}
 	if len(in.Links) > 0 {
 		return n.change(in.Links, func() { n.active = append(n.active, in.Step) })
 	}
 	return in.onEachNode(ctx, in.begin)
-}
-
-// onNodesAtOnce does something to all nodes at once, and returns when all of it is
-// done, with any errors as nodeErrors: a store whose nodes die one
-// after the other has time to save what the last of them knows.
-func onNodesAtOnce(nodes []string, do func(id string) error) error {
-	errs := make([]error, len(nodes))
-	var wg sync.WaitGroup
-	for i, id := range nodes {
-		wg.Go(func() { errs[i] = do(id) })
-	}
-	wg.Wait()
-	failed := nodeErrors{}
-	for i, err := range errs {
-		if err != nil {
-			failed[nodes[i]] = err
-		}
-	}
-	if len(failed) == 0 {
-		return nil
-	}
-	return failed
 }
 
 // nodeErrors holds the error of each node on which an action failed.
@@ -492,7 +458,7 @@ func (e nodeErrors) Error() string {
 
 // undo takes it back: at every link and node, whatever fails.
 func (n *Nemesis) undo(ctx context.Context, in *injection) error {
-	if n.disarm {
+	if n.Disarm {
 		n.faultEnded()
 		return nil
 	}
@@ -546,12 +512,10 @@ func DescribeHits(s faultnet.Step) string {
 		return s.Name
 	}
 	if len(s.Links) > 0 {
-		return linkNames(s.Links)
+		return phrase.Join(s.Links, " ", faultnet.Link.String)
 	}
 	return fmt.Sprint(s.Nodes)
 }
-
-func linkNames(links []faultnet.Link) string { return phrase.Join(links, " ", faultnet.Link.String) }
 
 // onlyCrashes reports whether err consists only of crashes of nodes that were restarting.
 func onlyCrashes(err error) bool {

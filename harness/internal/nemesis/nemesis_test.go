@@ -66,7 +66,7 @@ func TestFaultOnIdleLinkIsNotVerified(t *testing.T) {
 // An exchange that passes during the fault shows that there was none.
 func TestFaultThatLetsThroughIsNotVerified(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
-	e.nemesis.disarm = true
+	e.nemesis.Disarm = true
 	e.talk(t, cut.Links[0])
 	if got := e.apply(t, cut); !got.Applied || got.Verified {
 		t.Errorf("evidence %+v: want applied and not verified", got)
@@ -77,7 +77,7 @@ func TestFaultThatLetsThroughIsNotVerified(t *testing.T) {
 func TestFaultBesideAStoppedNodeIsVerified(t *testing.T) {
 	for _, disarm := range []bool{false, true} {
 		e := newEchoes(t, &fakeTarget{})
-		e.nemesis.disarm = disarm
+		e.nemesis.Disarm = disarm
 		e.talk(t, cut.Links[0])
 		stopped := cut.Links[1].To
 		e.proxies().Aim(stopped, "")
@@ -108,7 +108,7 @@ func TestFaultThatStaysIsNotVerified(t *testing.T) {
 	e.talk(t, cut.Links[0])
 	s := cut
 	s.For = 400 * time.Millisecond
-	e.nemesis.say = func(string, ...any) { // once the step is in place
+	e.nemesis.Say = func(string, ...any) { // once the step is in place
 		e.proxies().Aim("n2", "")
 	}
 	if got := e.apply(t, s); got.Verified || got.Probes[0].After {
@@ -237,7 +237,9 @@ func TestKilledNodeRefusesDials(t *testing.T) {
 // nobody would who comes one after the other.
 func TestNodesAreHitTogether(t *testing.T) {
 	arrived := make(chan string, 2)
-	err := onNodesAtOnce([]string{"n1", "n2", "n3"}, func(id string) error {
+	in := new(deployment).newInjection(&faultnet.Step{Nodes: []string{"n1", "n2", "n3"}})
+	err := in.onEachNode(t.Context(), func(_ context.Context, h *hit) error {
+		id := h.node
 		if id == "n3" {
 			return errors.New("n3 fails")
 		}
@@ -259,7 +261,7 @@ func TestNodesAreHitTogether(t *testing.T) {
 func TestStepsEndWithTheRun(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
 	ctx, cancel := context.WithCancel(t.Context())
-	e.nemesis.say = func(string, ...any) { cancel() }
+	e.nemesis.Say = func(string, ...any) { cancel() }
 	long, later := cut, cut
 	long.For, later.At = time.Hour, time.Hour
 	began := time.Now()
@@ -274,7 +276,7 @@ func TestStepsEndWithTheRun(t *testing.T) {
 		t.Errorf("the link is not healed: %v", there)
 	}
 	want := history.Note{Name: "drop", From: list[0].From, To: list[0].To, Detail: history.String("n1>n2 n2>n1")}
-	if len(e.notes) != 1 || e.notes[0] != want || want.From <= 0 || want.To <= want.From || want.To > e.nemesis.clock.Now() {
+	if len(e.notes) != 1 || e.notes[0] != want || want.From <= 0 || want.To <= want.From || want.To > e.nemesis.Clock.Now() {
 		t.Errorf("notes %+v, want %+v, ending with the run", e.notes, want)
 	}
 }
@@ -287,8 +289,8 @@ func TestNotesNameWhatWasHit(t *testing.T) {
 	nodes := []string{"n1", "n2"}
 	harnesstest.Must(t, e.nemesis.undo(t.Context(), e.newInjection(&faultnet.Step{Kind: faultnet.Kill, Nodes: nodes})))
 	target.command = processEchoes(t, "n1").command
-	note := e.nemesis.note
-	e.nemesis.note = func(n history.Note) {
+	note := e.nemesis.Note
+	e.nemesis.Note = func(n history.Note) {
 		note(n)
 		e.proxies().Aim("n1", e.listens["n1"].Addr().String()) // spares the probes their wait for n1
 	}
@@ -312,7 +314,7 @@ func TestDelayIsVerified(t *testing.T) {
 	e.talk(t, s.Links[0])
 	// On a busy machine any one probe may be slow by itself.
 	harnesstest.Eventually(t, "a verified delay", func() bool { return e.apply(t, s).Verified })
-	e.nemesis.disarm = true
+	e.nemesis.Disarm = true
 	harnesstest.Eventually(t, "no verified delay when nothing is slow", func() bool { return !e.apply(t, s).Verified })
 }
 
@@ -348,7 +350,7 @@ func TestStepsOfANodeTakeTurns(t *testing.T) {
 	}
 	// What has its turn after the end of the run is not applied.
 	ctx, cancel := context.WithCancel(t.Context())
-	e.nemesis.say = func(string, ...any) { cancel() }
+	e.nemesis.Say = func(string, ...any) { cancel() }
 	list := e.nemesis.run(ctx, &faultnet.Schedule{Steps: []faultnet.Step{step, other}})
 	if list[0].Applied == list[1].Applied {
 		t.Errorf("applied: %v and %v, want one of them", list[0].Applied, list[1].Applied)
@@ -381,9 +383,9 @@ func TestLoadWaitsForAFirstFaultThatIsLate(t *testing.T) {
 	effort.Slow(t)
 	e := newEchoes(t, &fakeTarget{})
 	n := e.nemesis
-	n.plannedBy = time.Hour
+	n.PlannedEnd = time.Hour
 	var goesOn []bool // while each fault is in place
-	n.say = func(string, ...any) { goesOn = append(goesOn, n.NeedsOvertime()) }
+	n.Say = func(string, ...any) { goesOn = append(goesOn, n.NeedsOvertime()) }
 	e.apply(t, cut) // it is not verified, since the store has not used the links
 	e.talk(t, cut.Links[0])
 	e.apply(t, cut)
@@ -394,15 +396,16 @@ func TestLoadWaitsForAFirstFaultThatIsLate(t *testing.T) {
 }
 
 func TestInsideCountsWhatAFaultEncloses(t *testing.T) {
-	var w faultCounters
-	w.succeeded(5, true)
+	n := New(nil, Store{}, Settings{})
+	w := &n.counters
+	n.Succeeded("n1", 5, 30, true)
 	first := w.open(10)
-	w.succeeded(9, true)
-	w.succeeded(10, false)
+	n.Succeeded("n1", 9, 30, true)
+	n.Succeeded("n1", 10, 30, false)
 	second := w.open(20)
-	w.succeeded(15, true)
+	n.Succeeded("n1", 15, 30, true)
 	w.close(first)
-	w.succeeded(25, true)
+	n.Succeeded("n1", 25, 30, true)
 	if *first != (Inside{2, 1}) || *second != (Inside{1, 1}) {
 		t.Errorf("counted %v and %v", first, second)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/internal/algo"
@@ -98,12 +99,24 @@ func (c *deployment) newInjection(step *faultnet.Step) *injection {
 	return in
 }
 
-// onEachNode calls do for all the step's nodes at once. A nil do does nothing.
+// onEachNode calls do for all the step's nodes, and returns any errors as nodeErrors. A nil do does nothing. The calls
+// are made at once: a store whose nodes die one after the other has time to save what the last of them knows.
 func (in *injection) onEachNode(ctx context.Context, do func(context.Context, *hit) error) error {
 	if do == nil {
 		return nil
 	}
-	return onNodesAtOnce(in.Nodes, func(id string) error { return do(ctx, in.hits[id]) })
+	errs := make([]error, len(in.Nodes))
+	async.Each(in.Nodes, func(i int, id string) { errs[i] = do(ctx, in.hits[id]) })
+	failed := nodeErrors{}
+	for i, err := range errs {
+		if err != nil {
+			failed[in.Nodes[i]] = err
+		}
+	}
+	if len(failed) == 0 {
+		return nil
+	}
+	return failed
 }
 
 // effect joins the effects at the given nodes. It names each node if the step has several.

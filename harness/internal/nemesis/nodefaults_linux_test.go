@@ -65,7 +65,7 @@ func newOperated(t *testing.T) *operated {
 	o.cluster.store.Act = o.Act
 	harnesstest.Must(t, o.cluster.Start(t.Context()))
 	o.events = nil
-	o.nemesis.note = func(n history.Note) {
+	o.nemesis.Note = func(n history.Note) {
 		o.mutex.Lock()
 		defer o.mutex.Unlock()
 		o.notes = append(o.notes, n)
@@ -153,7 +153,7 @@ func TestTriggerOnAction(t *testing.T) {
 	go func() { done <- o.nemesis.step(t.Context(), &e, func() { close(armed) }) }()
 	<-armed
 	o.run(t.Context(), actionAtNode("compact", "n1"), actionAtNode("idle", "n1"), actionAtNode("compact", "n2"))
-	before := o.nemesis.clock.Now()
+	before := o.nemesis.Clock.Now()
 	o.run(t.Context(), actionAtNode("compact", "n1"))
 	harnesstest.Must(t, <-done)
 	if !e.Applied || e.Fired == nil || e.Fired.Event != "start of compact" || e.Fired.At < before {
@@ -316,7 +316,7 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	dir := o.cluster.Spec("n2").Dir
-	o.nemesis.commands = []Command{
+	o.nemesis.Commands = []Command{
 		{Name: "look", Start: `echo "$PINYON_NODES $PINYON_N2_PID $PINYON_N2_ADDRESS" > "$PINYON_N2_DIR/seen"`,
 			Stop: "true", Verify: "true"},
 		{Name: "fail", Start: "false", Stop: `touch "$PINYON_N2_DIR/stopped"`},
@@ -360,10 +360,10 @@ func TestATriggerFiresAlthoughAnEarlierFaultIsLate(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	n := o.nemesis
-	n.plannedBy = time.Hour
+	n.PlannedEnd = time.Hour
 	n.anyVerified.Store(true)
 	loadGoesOn := false
-	n.say = func(string, ...any) { loadGoesOn = n.NeedsOvertime() }
+	n.Say = func(string, ...any) { loadGoesOn = n.NeedsOvertime() }
 	pause := stepAt(faultnet.Pause, "n1")
 	pause.Trigger = faultnet.Trigger{On: faultnet.OnAction, Within: time.Minute}
 	time.AfterFunc(1200*time.Millisecond, n.turn([]string{"n1"})) // as if n1 were slow to restart

@@ -123,7 +123,7 @@ func (n *Nemesis) restartNodes(ctx context.Context, in *injection) error {
 			in.restarted(h)
 		}
 		if why := n.cluster.Excused(h.node); err != nil && why != "" {
-			n.say("%s did not come back, which is allowed after %s", h.node, why)
+			n.Say("%s did not come back, which is allowed after %s", h.node, why)
 			return nil
 		}
 		return err

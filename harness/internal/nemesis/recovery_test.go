@@ -51,7 +51,7 @@ func TestRecoveryAndFaultsExcludeEachOther(t *testing.T) {
 		done <- evidence
 	}()
 	time.Sleep(200 * time.Millisecond)
-	recoveredAt := n.clock.Now()
+	recoveredAt := n.Clock.Now()
 	close(finish)
 	if got := (<-done)[0]; !got.Applied || got.From < recoveredAt || calls.Load() != 2 {
 		t.Errorf("%+v and %d recovery steps; want a fault after %d, and a second step", got, calls.Load(), recoveredAt)

@@ -5,6 +5,7 @@ package nemesis
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"pinyon/engine/history"
@@ -61,12 +62,10 @@ type deployment struct {
 // New returns a nemesis for a store that runs on the given cluster.
 func New(nodes *cluster.Cluster, store Store, s Settings) *Nemesis {
 	return &Nemesis{
-		cluster:   &deployment{Cluster: nodes, store: store, upgrades: s.Upgrades},
-		commands:  s.Commands,
-		clock:     s.Clock,
-		note:      s.Note,
-		say:       s.Say,
-		disarm:    s.Disarm,
-		plannedBy: s.PlannedEnd,
+		Settings: s,
+		cluster:  &deployment{Cluster: nodes, store: store, upgrades: s.Upgrades},
+		turns:    map[string]*sync.Mutex{},
+		stops:    map[string]int{},
+		counters: faultCounters{activeSince: map[*Inside]int64{}, nodes: map[string]tally{}},
 	}
 }

@@ -65,7 +65,7 @@ func (n *Nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (
 	if fired == nil {
 		return nil, cmp.Or(err, fmt.Errorf("its trigger did not fire: it waited for %s", narrateTrigger(trigger)))
 	}
-	fired.At = n.clock.Now()
+	fired.At = n.Clock.Now()
 	e.Fired = fired
 	if !async.Sleep(ctx, trigger.After) {
 		release()
@@ -128,14 +128,16 @@ func (c *deployment) awaitLogLine(ctx context.Context, step faultnet.Step, armed
 	defer cancel()
 	for _, id := range step.Nodes {
 		log := c.Log(id).Follow(io.SeekEnd)
+		count := func(line []byte) {
+			// The harness itself writes the banner.
+			if pattern.Match(line) && string(line) != cluster.Banner(id) {
+				counter.add(id, log.Quote(line))
+			}
+		}
 		go func() {
-			log.Follow(ctx, logPollInterval, func(line []byte) (done bool) {
-				// The harness itself writes the banner.
-				if pattern.Match(line) && string(line) != cluster.Banner(id) {
-					counter.add(id, log.Quote(line))
-				}
-				return false
-			})
+			for goOn := true; goOn; goOn = async.Sleep(ctx, logPollInterval) {
+				log.Poll(count)
+			}
 		}()
 	}
 	armed()

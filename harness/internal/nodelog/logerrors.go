@@ -58,10 +58,7 @@ func NewScanner(log *Log, patterns []*regexp.Regexp, found func(message string))
 
 // Scan reads the lines that are new.
 func (s *Scanner) Scan() {
-	s.follower.Poll(func(line []byte) (done bool) {
-		s.read(line)
-		return false
-	})
+	s.follower.Poll(s.read)
 	if s.opening != nil && s.waited {
 		s.report(s.opening)
 	}

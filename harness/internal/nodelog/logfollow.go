@@ -2,11 +2,8 @@ package nodelog
 
 import (
 	"bytes"
-	"context"
 	"io"
-	"time"
 
-	"pinyon/harness/internal/async"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 )
@@ -40,20 +37,9 @@ func (f *Follower) Quote(line []byte) string {
 	return phrase.OneLine(redact.Message(string(line)))
 }
 
-// Follow calls Poll at the given interval. It returns true as soon as visit does, and false once ctx has ended.
-func (f *Follower) Follow(ctx context.Context, every time.Duration, visit func(line []byte) (done bool)) bool {
-	for !f.Poll(visit) {
-		if !async.Sleep(ctx, every) {
-			return false
-		}
-	}
-	return true
-}
-
 // Poll passes each line that has been completed since the previous call to visit, without its line ending. The line
-// is valid only during the call, and may contain secrets; see Quote. If visit returns true, Poll stops after that
-// line and returns true.
-func (f *Follower) Poll(visit func(line []byte) (done bool)) bool {
+// is valid only during the call, and may contain secrets; see Quote.
+func (f *Follower) Poll(visit func(line []byte)) {
 	// Reading only up to the present size lets Poll return even if the node writes faster than visit reads.
 	size := f.log.Size()
 	for f.offset < size {
@@ -69,12 +55,9 @@ func (f *Follower) Poll(visit func(line []byte) (done bool)) bool {
 			}
 			line := bytes.TrimRight(f.partial, "\r\n")
 			f.partial = f.partial[:0]
-			if visit(line) {
-				return true
-			}
+			visit(line)
 		}
 	}
-	return false
 }
 
 // skipLostLines moves past the lines that left the memory before the follower could read them. The run gets a notice.

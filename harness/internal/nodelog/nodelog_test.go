@@ -40,19 +40,15 @@ func TestLogFollower(t *testing.T) {
 	expect := func(want ...string) {
 		t.Helper()
 		var got []string
-		f.Poll(func(line []byte) bool {
-			got = append(got, string(line))
-			return string(line) == "stop"
-		})
+		f.Poll(func(line []byte) { got = append(got, string(line)) })
 		if !slices.Equal(got, want) {
 			t.Fatalf("got %.30q, want %.30q", got, want)
 		}
 	}
 	write("one\r\ntw")
 	expect("one")
-	write("o\nstop\nthree\n")
-	expect("two", "stop")
-	expect("three")
+	write("o\nthree\n")
+	expect("two", "three")
 	write(strings.Repeat("x", 200_000) + "\nfour\nunfinished")
 	expect(strings.Repeat("x", maxFollowedLine), "four")
 	write(strings.Repeat("y", 100_000) + "\n")

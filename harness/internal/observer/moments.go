@@ -38,13 +38,12 @@ func newMomentCounter(logs map[string]*nodelog.Log, patterns []*regexp.Regexp) *
 // scan reads the lines that are new.
 func (c *momentCounter) scan() {
 	for _, log := range c.logs {
-		log.Poll(func(line []byte) (done bool) {
+		log.Poll(func(line []byte) {
 			for _, pattern := range c.patterns {
 				if pattern.Match(line) {
 					c.counts[pattern.String()]++
 				}
 			}
-			return false
 		})
 	}
 }

@@ -32,26 +32,20 @@ type Stop struct {
 	Process map[string]int // the processes of the nodes, once the harness has frozen them
 }
 
-// watcher is the state of Watch.
-type watcher struct {
-	Say func(format string, args ...any)
-}
-
 // Watch checks the growing history in a file, and calls found at the first impossible return. header is that of the
 // history, and say gets the notices for the user. The returned function ends the watch, and waits until found is done.
 func Watch(
 	ctx context.Context, path string, header *history.Header, say func(format string, args ...any), found func(*Stop),
 ) (end func()) {
-	c := &watcher{Say: say}
-	look := c.follow
+	look := checkIncrementally
 	if why := follow.WhyWhole(ctx, path, HeaderLine(header), pipeline.Options{}); why != nil {
 		say("with --online, memory will grow with the history: %v", why)
-		look = c.recheck
+		look = recheck
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		if stop := look(ctx, path); stop != nil {
+		if stop := look(ctx, path, say); stop != nil {
 			found(stop)
 		}
 	})
@@ -74,9 +68,9 @@ func NeedsFinalReads(model string) bool {
 	return needs.Remains || needs.Unique
 }
 
-// follow checks the history incrementally, until a violation or until ctx ends. A violation
+// checkIncrementally checks the history incrementally, until a violation or until ctx ends. A violation
 // that is only possible counts too, as it does for recheck: the last check has the last word.
-func (c *watcher) follow(ctx context.Context, path string) (found *Stop) {
+func checkIncrementally(ctx context.Context, path string, say func(format string, args ...any)) (found *Stop) {
 	following, cancel := context.WithCancel(ctx)
 	defer cancel()
 	note := func(r *pipeline.Result, _ bool) {
@@ -89,11 +83,11 @@ func (c *watcher) follow(ctx context.Context, path string) (found *Stop) {
 	o.Engine.Timeout, o.Engine.Workers = onlineBudget, 1
 	r, err := follow.File(following, path, o, follow.Options{Punctual: true, Violation: note, Notice: func(text string) {
 		if following.Err() == nil {
-			c.Say("online: %s", text)
+			say("online: %s", text)
 		}
 	}})
 	if err != nil && following.Err() == nil {
-		c.Say("online: %v", err)
+		say("online: %v", err)
 	}
 	note(r, true)
 	return found
@@ -112,28 +106,19 @@ func StopForViolation(r *pipeline.Result) *Stop {
 }
 
 // recheck checks the whole history every so often, until a violation or until ctx ends.
-func (c *watcher) recheck(ctx context.Context, path string) *Stop {
+func recheck(ctx context.Context, path string, say func(format string, args ...any)) *Stop {
 	for rest := onlineEvery; async.Sleep(ctx, rest); {
 		began := time.Now()
-		bad, err := c.impossible(ctx, path)
-		if bad != nil {
-			return bad
+		h, i, v, err := shortest(ctx, path)
+		if h != nil {
+			return &Stop{Op: h.ID(i), Where: h.Where(i), Verdict: v}
 		}
 		if err != nil && ctx.Err() == nil {
-			c.Say("online: %v", err)
+			say("online: %v", err)
 		}
 		rest = max(onlineEvery, time.Since(began)) // leave the store some processor time
 	}
 	return nil
-}
-
-// impossible looks for the first return that no order explains.
-func (c *watcher) impossible(ctx context.Context, path string) (*Stop, error) {
-	h, i, v, err := shortest(ctx, path)
-	if err != nil || h == nil {
-		return nil, err
-	}
-	return &Stop{Op: h.ID(i), Where: h.Where(i), Verdict: v}, nil
 }
 
 // FirstImpossible says how many operations had ended, and how many seconds had

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 )
 
@@ -18,7 +19,7 @@ const settleWithin = 500 * time.Millisecond
 // cuts is how many faults left somebody such a majority for long enough to use
 // it: they were seen to work, lasted for settleWithin, and nothing else was
 // broken meanwhile (a majority one of whose nodes is dead is none).
-func Served(h *history.Raw, nodes []string, evidence []Fault) (ops, cuts int) {
+func Served(h *history.Raw, nodes []string, evidence []nemesis.Evidence) (ops, cuts int) {
 	for i, e := range evidence {
 		side := majoritySide(nodes, e.Step)
 		if !e.Verified || len(side) == 0 || e.To-e.From < int64(settleWithin) || overlapped(evidence, i) {
@@ -36,9 +37,9 @@ func Served(h *history.Raw, nodes []string, evidence []Fault) (ops, cuts int) {
 }
 
 // overlapped reports whether another fault was under way during the i-th.
-func overlapped(evidence []Fault, i int) bool {
+func overlapped(evidence []nemesis.Evidence, i int) bool {
 	others := slices.Delete(slices.Clone(evidence), i, i+1)
-	return slices.ContainsFunc(others, func(e Fault) bool {
+	return slices.ContainsFunc(others, func(e nemesis.Evidence) bool {
 		return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 )
 
 func TestServedCountsTheMajoritySide(t *testing.T) {
@@ -26,22 +27,22 @@ func TestServedCountsTheMajoritySide(t *testing.T) {
 		op("n1", 12, 15, history.OK),   // the other side
 		op("n3", 12, 15, history.Fail), // refused
 	}}
-	e := Fault{Step: cut, From: 10 * tenth, To: 20 * tenth, Applied: true, Verified: true}
+	e := nemesis.Evidence{Step: cut, From: 10 * tenth, To: 20 * tenth, Applied: true, Verified: true}
 	unseen, short, later := e, e, e
 	unseen.Verified, unseen.Applied, unseen.From, unseen.To = false, false, 0, 30*tenth
 	short.From, short.To = 0, 9*tenth
 	later.From, later.To = 20*tenth, 24*tenth
-	kill := Fault{Step: faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}, From: 19 * tenth, To: 24 * tenth, Applied: true}
+	kill := nemesis.Evidence{Step: faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}, From: 19 * tenth, To: 24 * tenth, Applied: true}
 	for _, test := range []struct {
 		name      string
-		evidence  []Fault
+		evidence  []nemesis.Evidence
 		ops, cuts int
 	}{
-		{"one cut", []Fault{e}, 1, 1},
-		{"what was not seen to work is no cut", []Fault{e, unseen}, 1, 1},
-		{"what is too short for a new leader is none", []Fault{e, short}, 1, 1},
-		{"one after the other", []Fault{e, later}, 1, 1},
-		{"a node of the majority is dead meanwhile", []Fault{e, kill}, 0, 0},
+		{"one cut", []nemesis.Evidence{e}, 1, 1},
+		{"what was not seen to work is no cut", []nemesis.Evidence{e, unseen}, 1, 1},
+		{"what is too short for a new leader is none", []nemesis.Evidence{e, short}, 1, 1},
+		{"one after the other", []nemesis.Evidence{e, later}, 1, 1},
+		{"a node of the majority is dead meanwhile", []nemesis.Evidence{e, kill}, 0, 0},
 	} {
 		if ops, cuts := Served(history.Pack(h), nodes, test.evidence); ops != test.ops || cuts != test.cuts {
 			t.Errorf("%s: %d operations in %d cuts, want %d in %d", test.name, ops, cuts, test.ops, test.cuts)

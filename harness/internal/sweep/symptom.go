@@ -12,6 +12,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
@@ -47,23 +48,15 @@ func withoutNumbers(message string) string {
 	return fmt.Sprintf("%.150s", numberInMessage().ReplaceAllString(message, "N"))
 }
 
-// Fault is what a sweep needs to know of one fault of a run.
-type Fault struct {
-	Step              faultnet.Step // as it was applied
-	Label             string        // its kind, or the name of its action
-	Applied, Verified bool
-	From, To          int64 // in ns since the run started
-}
-
 // FaultsBefore names the faults that were applied by the time at, in the order in which they began. An at of 0 stands
 // for the end of the run. The name of a fault that waited for an event includes that event, as in "kill on fsync".
-func FaultsBefore(faults []Fault, at int64) (names []string) {
+func FaultsBefore(faults []nemesis.Evidence, at int64) (names []string) {
 	at = cmp.Or(at, math.MaxInt64)
-	for _, e := range algo.SortedFunc(faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) }) {
+	for _, e := range algo.SortedFunc(faults, func(a, b nemesis.Evidence) int { return cmp.Compare(a.From, b.From) }) {
 		if !e.Applied || e.From > at {
 			continue
 		}
-		name := e.Label
+		name := e.Label()
 		if e.Step.Kind == faultnet.Drop {
 			name = "partition"
 		}

@@ -7,6 +7,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 )
 
 func TestSymptomOfACrashHasNothingOfItsRun(t *testing.T) {
@@ -28,11 +29,11 @@ func TestSymptomOfACrashHasNothingOfItsRun(t *testing.T) {
 
 func TestFaultsBeforeAFailure(t *testing.T) {
 	onFsync := faultnet.Step{Kind: faultnet.Kill, Trigger: faultnet.Trigger{On: faultnet.OnFsync}}
-	faults := []Fault{
-		{Label: "kill", Step: onFsync, Applied: true, From: 30},
-		{Label: "compact", Applied: true, From: 10},
-		{Label: "pause"},
-		{Label: "drop", Step: faultnet.Step{Kind: faultnet.Drop}, Applied: true, From: 50},
+	faults := []nemesis.Evidence{
+		{Kind: "kill", Step: onFsync, Applied: true, From: 30},
+		{Action: "compact", Applied: true, From: 10},
+		{Kind: "pause"},
+		{Kind: "drop", Step: faultnet.Step{Kind: faultnet.Drop}, Applied: true, From: 50},
 	}
 	if got, want := FaultsBefore(faults, 40), []string{"compact", "kill on fsync"}; !slices.Equal(got, want) {
 		t.Errorf("before the failure: %q, want %q", got, want)

@@ -53,8 +53,8 @@
 
 - rule: A program that died is no quiet store.
   file: run.go
-  old: 'r.err = errors.Join(r.err, t.Err())'
-  new: '_ = t'
+  old: 'r.err = errors.Join(r.err, c.targetErr())'
+  new: ''
   test: TestProgramThatDiesInARun
 
 - rule: A piece of a password is never taken for a host.

@@ -78,9 +78,9 @@
   test: TestUndoGoesOnAfterAnError
 
 - rule: A node that does not start keeps no other from starting.
-  file: nemesis.go
-  old: 'wg.Go(func() { errs[i] = do(id) })'
-  new: "if errs[i] = do(id); errs[i] != nil {\n\t\t\tbreak\n\t\t}"
+  file: nodefaults.go
+  old: 'async.Each(in.Nodes, '
+  new: 'async.Each(in.Nodes[:1], '
   test: TestEveryNodeIsReachedDespiteErrors
 
 - rule: No other fault is in place during a replacement.
