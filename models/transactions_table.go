@@ -142,8 +142,6 @@ func (n tableNames) meant(name history.Value) []history.Value {
 	return []history.Value{name}
 }
 
-// run performs a transaction in the state s, up to its first step with a wrong result. wrong is that step, or nil if
-// there is none. key is the key at which it is wrong, or Absent for a scan whose rows are wrong in any state.
 func (t *table) update(s Map, write *spec.CellStep) Map { return t.put(s, write.Key, write.Value) }
 
 func (t *table) fits(s Map, step *spec.CellStep) bool {

@@ -2,12 +2,14 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // imported reports whether the history came from another tool, whose people
@@ -25,20 +27,19 @@ func (in *Input) op(i int32) string {
 
 // place cites operation i by its line, or by its id if it has no line of its own.
 func (in *Input) place(i int32) string {
+	neighbors := slices.DeleteFunc([]int32{i, i - 1, i + 1}, func(x int32) bool { return x < 0 || int(x) == in.Subject.View.N })
+	return anomaly.Places(algo.Map(neighbors, in.placeOf))[0]
+}
+
+// placeOf returns as much of operation x as it takes to cite it.
+func (in *Input) placeOf(x int32) anomaly.Op {
 	s := in.Subject
-	var ops []anomaly.Op
-	for _, x := range []int32{i, i - 1, i + 1} {
-		if x < 0 || int(x) == s.View.N {
-			continue
-		}
-		origin, _ := s.Origin(x)
-		op := anomaly.Op{ID: s.ID(x), Line: origin.Line, Node: s.View.NodeName[s.View.Node[x]]}
-		if s.File != nil {
-			op.File = s.File(op.ID)
-		}
-		ops = append(ops, op)
+	origin, _ := s.Origin(x)
+	op := anomaly.Op{ID: s.ID(x), Line: origin.Line, Node: s.View.NodeName[s.View.Node[x]]}
+	if s.File != nil {
+		op.File = s.File(op.ID)
 	}
-	return anomaly.Places(ops)[0]
+	return op
 }
 
 // index is what the file calls the operation: the index of its completion, or

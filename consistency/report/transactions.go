@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -123,11 +124,7 @@ func (t *text) census() {
 // Places says where to find some operations in the history's file, by their lines or ids. positions are
 // indexes into in.Subject.View. Of a long list it names only the first few.
 func (in *Input) Places(positions []int32) string {
-	var ops []anomaly.Op
-	for _, x := range positions[:min(len(positions), anomaly.MaxOps)] {
-		origin, _ := in.Subject.Origin(x)
-		ops = append(ops, anomaly.Op{ID: in.Subject.ID(x), Line: origin.Line})
-	}
+	ops := algo.Map(positions[:min(len(positions), anomaly.MaxOps)], in.placeOf)
 	text := strings.Join(anomaly.Places(ops), ", ")
 	if more := len(positions) - len(ops); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
