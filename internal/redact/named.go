@@ -17,8 +17,12 @@ const (
 	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
+	// attachedValue is a namedValue that does not begin with the end of a quoted flag, as in ['-p', 'shop'].
+	attachedValue = `(?:'([^',][^']*)'|"([^",][^"]*)"|((?:\\.|[^\s"'])+))`
+	// gap matches what separates a flag from its value, in a command line or in a list of quoted arguments.
+	gap = `(?:\s+|["'], *)`
 	// otherArguments matches what lies between the name of a program and one of its flags.
-	otherArguments = `(?: [^\n;|&]*?)? ["']?`
+	otherArguments = `(?:\.exe)?[\s"'](?:(?:\\\n|.)*?[\s"'])?`
 	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
 	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
@@ -27,7 +31,7 @@ var (
 	// namedSecret matches a secret with what names it. The one group that takes part in a match is the secret.
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
 		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
+		`(?:^|[\s"'=])--?` + secretName + gap + separateValue,        // --password X
 		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
 		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
 		`:` + secretName + ` +` + fieldValue,                         // a field of EDN
@@ -39,9 +43,9 @@ var (
 	// clientPassword is like namedSecret, for the clients that take a password after one letter. In other programs, the
 	// same letter may stand for a port.
 	clientPassword = lazyregexp.New(`(?:^|[^\w-])(?:` + strings.Join([]string{
-		`(?:mysql|mariadb)[\w.-]*` + otherArguments + `-p` + namedValue,
-		`(?:mongo\w*|cqlsh|sshpass)` + otherArguments + `-p +` + separateValue,
-		`(?:redis|valkey)-\w+` + otherArguments + `-a +` + separateValue,
+		`(?:mysql|mariadb)-?(?:dump|admin|import|check|binlog|slap|sh)?` + otherArguments + `-p` + attachedValue,
+		`(?:mongo(?:sh|dump|restore|export|import)?|cqlsh|sshpass)` + otherArguments + `-p` + gap + `?` + separateValue,
+		`(?:redis|valkey)-(?:cli|benchmark)` + otherArguments + `-a` + gap + separateValue,
 	}, "|") + `)`)
 	// namedHints has a part of each match of those two, in lower case.
 	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-p", "-a", "@tcp(", "@unix("}
@@ -82,9 +86,10 @@ func maskNamed(text string) string { return mask(text, findNamed(text)) }
 // namedAmong lists the secrets that the arguments of a program name as such. Unlike findNamed, it knows where an
 // argument with spaces or quotes ends.
 func namedAmong(arguments []string) (secrets []string) {
-	line := strings.Join(arguments, " ")
-	for _, groups := range clientPassword().FindAllStringSubmatch(line, -1) {
-		secrets = append(secrets, strings.Join(groups[1:], ""))
+	for _, groups := range clientPassword().FindAllStringSubmatch(strings.Join(arguments, " "), -1) {
+		if value := strings.Join(groups[1:], ""); isNamedSecret("", value) {
+			secrets = append(secrets, value)
+		}
 	}
 	for i, argument := range arguments {
 		for _, m := range findNamed(argument) { // it may be a script, or a connection string

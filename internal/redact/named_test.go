@@ -7,36 +7,41 @@ import (
 
 func TestSecretsAreFoundByTheirNames(t *testing.T) {
 	for text, want := range map[string]string{
-		"a --password=word --region=north":             "a --password=*** --region=north",
-		"a --db-password word -v":                      "a --db-password *** -v",
-		"a -pass 'two words' b":                        "a -pass '***' b",
-		`a --apiKey="two words" --authToken t0k3n9`:    `a --apiKey="***" --authToken ***`,
-		`a --secret=two\ words b`:                      "a --secret=*** b",
-		"env PGPASSWORD=word a":                        "env PGPASSWORD=*** a",
-		"sh -c 'a --requirepass word' b":               "sh -c 'a --requirepass ***' b",
-		"a --dsn 'host=db password=word'":              "a --dsn 'host=db password=***'",
-		"a --dsn=password=word":                        "a --dsn=password=***",
-		"Server=db;Pwd=word":                           "Server=db;Pwd=***",
-		"a root:word@tcp(db:3306)/shop":                "a root:***@tcp(db:3306)/shop",
-		"a --dsn=root:word@tcp(db:3306)/shop":          "a --dsn=root:***@tcp(db:3306)/shop",
-		"curl -u ann:word h":                           "curl -u ann:*** h",
-		"curl -H 'Authorization: Bearer word' h":       "curl -H 'Authorization: Bearer ***' h",
-		"a --auth --password=word --no-auth --pw word": "a --auth --password=*** --no-auth --pw ***",
-		"a --password=--word":                          "a --password=***",
-		`{"user":"a","password": "word"}`:              `{"user":"a","password": "***"}`,
-		`{\"password\":\"word\"}`:                      `{\"password\":\"***\"}`,
-		`{:user "a", :password "word"}`:                `{:user "a", :password "***"}`,
-		`{"mode":"secret","password":"word"}`:          `{"mode":"secret","password":"***"}`,
-		"{User:a Password:word}":                       "{User:a Password:***}",
-		"a --password -word":                           "a --password ***",
-		`{"password":"ab\"word","a":1}`:                `{"password":"***","a":1}`,
-		`{\"password\":\"ab\\\"word\",\"a\":1}`:        `{\"password\":\"***\",\"a\":1}`,
-		"exec: mysql -h db --token=t0k3n9 -pword -e x": "exec: mysql -h db --token=*** -p*** -e x",
-		"/usr/bin/mariadb-dump -p'two words' shop":     "/usr/bin/mariadb-dump -p'***' shop",
-		"mysql -pword --password=word":                 "mysql -p*** --password=***",
-		"mongosh -u ann -p word":                       "mongosh -u ann -p ***",
-		"redis-cli -p 6379 -a word ping":               "redis-cli -p 6379 -a *** ping",
-		"a --password 123456":                          "a --password ***",
+		"a --password=word --region=north":               "a --password=*** --region=north",
+		"a --db-password word -v":                        "a --db-password *** -v",
+		"a -pass 'two words' b":                          "a -pass '***' b",
+		`a --apiKey="two words" --authToken t0k3n9`:      `a --apiKey="***" --authToken ***`,
+		`a --secret=two\ words b`:                        "a --secret=*** b",
+		"env PGPASSWORD=word a":                          "env PGPASSWORD=*** a",
+		"sh -c 'a --requirepass word' b":                 "sh -c 'a --requirepass ***' b",
+		"a --dsn 'host=db password=word'":                "a --dsn 'host=db password=***'",
+		"a --dsn=password=word":                          "a --dsn=password=***",
+		"Server=db;Pwd=word":                             "Server=db;Pwd=***",
+		"a root:word@tcp(db:3306)/shop":                  "a root:***@tcp(db:3306)/shop",
+		"a --dsn=root:word@tcp(db:3306)/shop":            "a --dsn=root:***@tcp(db:3306)/shop",
+		"curl -u ann:word h":                             "curl -u ann:*** h",
+		"curl -H 'Authorization: Bearer word' h":         "curl -H 'Authorization: Bearer ***' h",
+		"a --auth --password=word --no-auth --pw word":   "a --auth --password=*** --no-auth --pw ***",
+		"a --password=--word":                            "a --password=***",
+		`{"user":"a","password": "word"}`:                `{"user":"a","password": "***"}`,
+		`{\"password\":\"word\"}`:                        `{\"password\":\"***\"}`,
+		`{:user "a", :password "word"}`:                  `{:user "a", :password "***"}`,
+		`{"mode":"secret","password":"word"}`:            `{"mode":"secret","password":"***"}`,
+		"{User:a Password:word}":                         "{User:a Password:***}",
+		"a --password -word":                             "a --password ***",
+		`{"password":"ab\"word","a":1}`:                  `{"password":"***","a":1}`,
+		`{\"password\":\"ab\\\"word\",\"a\":1}`:          `{\"password\":\"***\",\"a\":1}`,
+		"exec: mysql -h db --token=t0k3n9 -pword -e x":   "exec: mysql -h db --token=*** -p*** -e x",
+		"/usr/bin/mariadb-dump -p'two words' shop":       "/usr/bin/mariadb-dump -p'***' shop",
+		"mysql -pword --password=word":                   "mysql -p*** --password=***",
+		"Command '['mysql', '-uroot', '-pword']' failed": "Command '['mysql', '-uroot', '-p***']' failed",
+		`["redis-cli","-a","word"]`:                      `["redis-cli","-a","***"]`,
+		"['a', '--password', 'word']":                    "['a', '--password', '***']",
+		"\"mysql\" -e 'begin; end' \\\n-pword":           "\"mysql\" -e 'begin; end' \\\n-p***",
+		"sshpass -pword ssh h":                           "sshpass -p*** ssh h",
+		"mongosh -u ann -p word":                         "mongosh -u ann -p ***",
+		"redis-cli -p 6379 -a word ping":                 "redis-cli -p 6379 -a *** ping",
+		"a --password 123456":                            "a --password ***",
 	} {
 		if got := Command(text); got != want || Command(got) != got {
 			t.Errorf("%q became %q, and then %q; want %q", text, got, Command(got), want)
@@ -49,7 +54,9 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
 		"psql --password -h db",
-		"psql -p5432 && mysql -p shop; ls -pl",
+		"psql -p5432 && mysql -p shop",
+		"['mysql', '-p', 'shop']",
+		"mysql_adapter -port=3306 && redis-adapter -a h:6379",
 		"pinyon-mysql -port=3306",
 		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
 		"stale write with token=17",
@@ -66,8 +73,9 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 
 // A program may print the arguments that it was given.
 func TestNamedArgumentsAreLearned(t *testing.T) {
-	got := InArguments([]string{"a", "--password", "the first", "--token=s3c'ond", "--region", "north", "--pass", "2"})
-	if want := []string{"the first", "s3c'ond"}; !slices.Equal(got, want) {
+	got := InArguments([]string{"a", "--password", "the first", "--token=s3c'ond", "--region", "north", "--pass", "2",
+		"mysql", "-p$PW", "mysql", "-pZq8v"})
+	if want := []string{"Zq8v", "the first", "s3c'ond"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
