@@ -175,17 +175,19 @@ func (e *Of) replayedAccesses(order []int32) *Accesses {
 		} else if v.Read == nil || !v.Read[x] { // some levels let a read see an older state than that of its place
 			return nil
 		}
-		var changed []int32
-		touched := slices.Clip(step.Read)
+		var changed, rewritten []int32
 		for _, c := range changes {
 			if c.Value == values(c.Key) {
-				touched = append(touched, c.Key)
+				rewritten = append(rewritten, c.Key)
 			} else {
 				changed = append(changed, c.Key)
 				current[c.Key] = c.Value
 			}
 		}
-		a.add(x, changed, touched, step.ReadsAll)
+		a.add(x, changed, step.Read, step.ReadsAll)
+		for _, key := range rewritten { // x could race with a change of the key, but shows nothing of it
+			a.of(key).add(x, false)
+		}
 	}
 	return a
 }

@@ -49,14 +49,15 @@ func New(ctx context.Context, s *spec.Subject, raw *history.Raw) *Of {
 func (e *Of) acknowledgedWrites(v *spec.Verdict, hasOracle bool, count int) (read, unread []int32) {
 	var a *Accesses
 	// A history of writes alone is a test of their hints. One with reads is meant to read what it has written.
-	if !hasOracle || slices.ContainsFunc(e.View.Positions(), e.isRead) {
+	isQuery := func(x int32) bool { return e.isRead(x) && (e.Asks == nil || e.Asks(x)) } // a refused write is none
+	if !hasOracle || slices.ContainsFunc(e.View.Positions(), isQuery) {
 		a = e.Accesses(v, count)
 	}
 	allAreRead := a == nil || len(a.Scans.Readers)+len(a.Scans.Writers) > 0
 	var isRead bitset.BitSet
 	for i := 0; !allAreRead && i < len(a.ByKey); i++ {
 		if key := a.ByKey[i]; key.isRead {
-			for _, x := range slices.Concat(key.Writers, key.Readers) {
+			for _, x := range key.Writers {
 				isRead.Set(uint(x))
 			}
 		}

@@ -186,6 +186,7 @@ func TestAKeyOnDemandMustBeReadToo(t *testing.T) {
 	for read, want := range map[string]string{"lamp": "", "Lamp": "nothing-changed"} {
 		h := &history.Of[string, int]{Ops: []history.Op[string, int]{
 			{F: "set", In: "set lamp", Invoke: 0, Return: 5},
+			{F: "set", In: "set lamp", Invoke: 6, Return: 7},
 			{F: "get", In: read, Out: map[string]int{"lamp": 1}[read], Invoke: 10, Return: 15},
 		}}
 		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
