@@ -15,8 +15,8 @@ type writers struct {
 	all    []int32
 	// past is for one interval order, and is made when first needed.
 	past *pastWrites
-	// Likewise: all with the writes of each value sorted by in, and the greatest out of
-	// each and those before it.
+	// So are byIn, which is all with the writes of each value sorted by in, and longest, the greatest out of each and
+	// those before it.
 	byIn    []int32
 	longest []int64
 }

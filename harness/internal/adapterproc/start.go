@@ -69,7 +69,7 @@ func Detached(command []string, out *os.File) (io.WriteCloser, func() error, err
 	return stdin, func() error {
 		defer awaitLog()
 		err := stdin.Close()
-		_ = process.WaitFor(cmd, exitWithin) // the exit status adds nothing to its replies
+		process.End(cmd, exitWithin) // the exit status adds nothing to its replies
 		return err
 	}, nil
 }

@@ -19,3 +19,9 @@ func WaitFor(cmd *exec.Cmd, limit time.Duration) error {
 	}
 	return err
 }
+
+// End is WaitFor, but also kills what the command has left running in its group, such as a tunnel.
+func End(cmd *exec.Cmd, limit time.Duration) {
+	_ = WaitFor(cmd, limit)
+	killGroup(cmd.Process)
+}

@@ -79,8 +79,8 @@
 
 - rule: A node that does not start keeps no other from starting.
   file: nodefaults.go
-  old: 'async.Each(in.Nodes, '
-  new: 'async.Each(in.Nodes[:1], '
+  old: 'errs[i] = do(ctx, in.hits[id]) })'
+  new: "_ = id })\n\tfor i := 0; i < len(errs) && (i == 0 || errs[i-1] == nil); i++ {\n\t\terrs[i] = do(ctx, in.hits[in.Nodes[i]])\n\t}"
   test: TestEveryNodeIsReachedDespiteErrors
 
 - rule: No other fault is in place during a replacement.
