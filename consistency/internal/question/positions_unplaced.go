@@ -49,19 +49,30 @@ func (s *Subhistory) testUnplacedWrites(b budget.Budget, ops []int32) error {
 // findSplitPosition returns an unplaced write that must come within one position, and the first read at that position.
 // It returns -1 for both if there is none.
 func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, ops []int32) (write, read int32) {
-	r := s.Rules()
-	v := r.View
+	v := s.Rules().View
 	mayChange := algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) })
 	// Most orders have no such write within a position, which shows without stepping the model.
 	if !maySplitPosition(v, source, ops, mayChange) {
 		return -1, -1
 	}
 	isRead := plainReads(v, source)
-	if len(splitPositions(r, source, ops, isRead, unplacedWrites(r, source, ops, isRead, mayChange))) == 0 {
-		return -1, -1
+	// To count every possible write as a change only adds constraints, and spares the replay. But unplacedWrites needs
+	// the true changes to tell the log of a write, and whether a completed one was seen.
+	isCompletedAndUnplaced := func(op int32) bool { return mayChange[op] && !v.Info[op] && !source.HasPosition(op) }
+	if source.Relation.(*order.Clock).Within == nil && !slices.ContainsFunc(ops, isCompletedAndUnplaced) {
+		if write, _ := s.splitByChanges(b, source, ops, isRead, mayChange); write < 0 {
+			return -1, -1
+		}
 	}
 	changes := mayChange
 	spec.Speculate(func() { changes = s.changesIn(b, ops, mayChange) })
+	return s.splitByChanges(b, source, ops, isRead, changes)
+}
+
+// splitByChanges is findSplitPosition for the given plain reads, and the operations that count as writes.
+func (s *Subhistory) splitByChanges(b budget.Budget, source *order.Source, ops []int32, isRead, changes []bool) (write, read int32) {
+	r := s.Rules()
+	v := r.View
 	writesOf := unplacedWrites(r, source, ops, isRead, changes)
 	groupsOf := splitPositions(r, source, ops, isRead, writesOf)
 	if len(groupsOf) == 0 {

@@ -145,8 +145,11 @@ func (c *checker) levelsBeforeAsked() int {
 	case c.leavesClausesOpen():
 		return 2
 	case !c.oneOrder():
-		if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil || c.question.Ordered != nil {
-			return 0 // a refusal must not get lost if the time runs out, and exact positions need no search
+		if c.question.Ordered != nil {
+			return 0 // exact positions need no search
+		}
+		if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil {
+			return 0 // a refusal must not get lost if the time runs out
 		}
 		if c.level.Evidence&views.Saw == 0 {
 			return 2 // the view of each process is a search of its own, and one order serves them all
