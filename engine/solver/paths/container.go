@@ -58,6 +58,9 @@ func (c *container) decideUnique(p *Problem) Answer {
 		return Answer{Kind: spec.Violation, Core: twice}
 	}
 	var forced forcedItems
+	if c.discipline == spec.LIFO && len(b.spares) > 0 {
+		c.loosenOnTopOfTaken(b, &forced)
+	}
 	for rounds := 0; ; rounds++ {
 		if rounds == roundsBeforeWindows && b.by == nil {
 			c.loosenInWindows(b, &forced)

@@ -5,6 +5,9 @@ package paths
 // decideUnique learns of one such element from each conflict. Their number grows with the history, so that alone takes
 // quadratic time. But a conflict among some of the elements is a conflict of all (shrink.go), and most conflicts are
 // among elements that were added at about the same time. So they are looked for in windows of such elements first.
+//
+// That does not hold for a stack, where an element is in conflict with the one below it, however old that is. But one
+// pass finds all such conflicts.
 
 import (
 	"slices"
@@ -32,6 +35,38 @@ type forcedItems struct {
 func (f *forcedItems) add(conflict *bag) {
 	f.count++
 	f.reasons = append(f.reasons, conflict.ops...)
+}
+
+// loosenOnTopOfTaken marks the items of a stack as loose that nobody took, but that must have been pushed on top of an
+// item that was taken later. It adds them to forced, and leaves every verdict to the caller.
+func (c *container) loosenOnTopOfTaken(b *bag, forced *forcedItems) {
+	f, _ := newField(b) // a conflict with an observation of emptiness does not matter here
+	if f == nil {
+		return
+	}
+	// below has, by slot, a taken item that must be in the stack then, or -1.
+	below := filled(int(f.end)+1, -1)
+	from := int32(0) // the first slot that no item so far covers
+	for _, item := range f.byLo {
+		if b.take[item] < 0 {
+			continue
+		}
+		for from = max(from, f.span[item].lo+1); from < f.span[item].hi; from++ {
+			below[from] = item
+		}
+	}
+	for _, suspect := range b.suspects() {
+		items := []int32{suspect}
+		slot := f.span[suspect].addIn
+		for slot <= f.span[suspect].addOut && below[slot] >= 0 {
+			items = append(items, below[slot])
+			slot = f.span[below[slot]].hi
+		}
+		if slot > f.span[suspect].addOut && forced.count < len(b.spares) {
+			forced.add(c.shrink(b, &conflict{items: items}))
+			b.loose[suspect] = true
+		}
+	}
 }
 
 // loosenInWindows marks items of b as loose that are the only suspect of a conflict, and adds them to forced. It leaves

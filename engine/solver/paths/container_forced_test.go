@@ -3,6 +3,7 @@ package paths_test
 import (
 	"testing"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
@@ -25,6 +26,33 @@ func TestManyElementsThatPendingRemovalsTook(t *testing.T) {
 		s := queueOf(t, models.Queue(), ops...)
 		if got, tried := try(s, rules(s)); got.Kind != want {
 			t.Errorf("%d dequeues missing: %v, want %v; %s", missing, got.Kind, want, tried)
+		}
+	}
+}
+
+// On a stack, each element that a pending pop took is in conflict with the one below it, which may be much older.
+func TestManyElementsThatPendingPopsTook(t *testing.T) {
+	const depth = 3000
+	for missing, want := range []spec.Kind{spec.Consistent, spec.Violation} {
+		var ops []event
+		add := func(op event) {
+			op.call = 10 * int64(len(ops))
+			op.ret = op.call + 5
+			ops = append(ops, op)
+		}
+		for i := range depth {
+			add(event{f: "push", value: 1 + i})
+		}
+		for i := range depth {
+			add(event{f: "push", value: depth + 1 + i})
+			if i >= missing {
+				add(event{process: 1 + i, f: "pop", lost: true})
+			}
+			add(event{f: "pop", out: []int{depth - i}})
+		}
+		s := subject("stack", ops, history.TiesConcurrent)
+		if got, tried := try(s, rules(s)); got.Kind != want {
+			t.Errorf("%d pops missing: %v, want %v; %s", missing, got.Kind, want, tried)
 		}
 	}
 }
