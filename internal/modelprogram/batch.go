@@ -9,11 +9,13 @@ package modelprogram
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // A batch ends when it reaches one of these sizes. A larger one would save little more.
@@ -21,6 +23,10 @@ const (
 	maxBatchSteps = 64
 	maxBatchBytes = 64 << 10
 )
+
+// keysAtOnce is how many keys are best checked at once, so that their steps share a batch. More would save little, and
+// leave each key less memory.
+const keysAtOnce = 16
 
 // question is a request for a step, with room for the answer.
 type question struct {
@@ -32,8 +38,46 @@ type question struct {
 	answer     answer
 }
 
+// gathering is a batch that the goroutines of a check are still adding their steps to.
+type gathering struct {
+	cancelled <-chan struct{} // the Done of all their contexts, so that a slow step can be interrupted
+	steps     []spec.RemoteStep
+	asked     chan struct{} // closed once the program has been asked
+}
+
+// askTogether asks for a step in one batch with those that other goroutines need. It releases p.mutex while it waits.
+// Like prefetch it reports no failure, and the answer may still be unknown afterwards.
+func (p *Program) askTogether(ctx context.Context, step spec.RemoteStep) {
+	if traits.HasOptionalSteps(ctx) { // a breakdown in a batch must be forgiven for all its steps or for none
+		return
+	}
+	switch g := p.gathering; {
+	case g == nil:
+		g = &gathering{cancelled: ctx.Done(), steps: []spec.RemoteStep{step}, asked: make(chan struct{})}
+		defer close(g.asked)
+		p.gathering = g
+		p.mutex.Unlock()
+		runtime.Gosched() // lets those that the last batch has answered come to their next steps
+		p.mutex.Lock()
+		p.gathering = nil
+		p.prefetchLocked(ctx, g.steps)
+	case g.cancelled == ctx.Done():
+		g.steps = append(g.steps, step)
+		p.mutex.Unlock()
+		<-g.asked
+		p.mutex.Lock()
+	}
+}
+
 // prefetch is the Prefetch of spec.Remote.
 func (p *Program) prefetch(ctx context.Context, steps []spec.RemoteStep) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.prefetchLocked(ctx, steps)
+}
+
+// prefetchLocked is prefetch for a caller that holds p.mutex.
+func (p *Program) prefetchLocked(ctx context.Context, steps []spec.RemoteStep) {
 	for len(steps) > 0 && ctx.Err() == nil {
 		steps = p.prefetchBatch(ctx, steps)
 	}
@@ -41,8 +85,6 @@ func (p *Program) prefetch(ctx context.Context, steps []spec.RemoteStep) {
 
 // prefetchBatch asks for as many of steps as fit into a batch. It returns the others, or none after a failure.
 func (p *Program) prefetchBatch(ctx context.Context, steps []spec.RemoteStep) []spec.RemoteStep {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
 	batch := make([]question, 0, min(len(steps), maxBatchSteps))
 	size := 0
 	isRepeat := func(q question) bool { return q.request == string(p.request) }

@@ -3,15 +3,18 @@ package modelprogram
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
 	"pinyon/models"
 )
 
@@ -189,6 +192,64 @@ func TestHungBatchGetsOneTimeout(t *testing.T) {
 	m, moves := puts(t.Context(), t, p, maxBatchSteps)
 	spec.Prefetcher(m)(moves)
 	if err := p.Settle(); err == nil || !strings.Contains(err.Error(), "did not reply within 500ms") {
+		t.Error(err)
+	}
+}
+
+// Each key needs one step at a time, since the next state is known only from the reply.
+func TestKeysShareBatches(t *testing.T) {
+	const keys, putsPerKey = 2 * keysAtOnce, 50
+	var lines strings.Builder
+	for i := range keys * putsPerKey {
+		fmt.Fprintf(&lines, `{"process":0,"f":"put","key":%d,"in":%d,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n",
+			i%keys, i, 2*i, 2*i+1)
+	}
+	f := fake{description: batching, step: putReply}
+	r, err := f.check(t, lines.String(), pipeline.Options{})
+	if err != nil || r.Report.Verdict.Kind != spec.Consistent {
+		t.Fatal(r, err)
+	}
+	steps := strings.Count(strings.Join(f.requests, ""), `"step"`)
+	if steps != keys*putsPerKey || len(f.requests) > steps/2 {
+		t.Errorf("got %d steps in %d requests", steps, len(f.requests))
+	}
+
+	f = fake{description: batching, step: func(request string) string {
+		if strings.Contains(request, `"in":500}`) {
+			return crash
+		}
+		return putReply(request)
+	}}
+	if _, err := f.check(t, lines.String(), pipeline.Options{}); err == nil || !strings.Contains(err.Error(), "KeyError") {
+		t.Errorf("a crash gives %v", err)
+	}
+}
+
+func TestSlowBatchOfSeveralKeysIsInterrupted(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	p := (&fake{description: batching, step: func(request string) string {
+		if strings.Contains(request, `"batch"`) {
+			cancel()
+			return "" // as if it were still at work
+		}
+		return putReply(request)
+	}}).running(t)
+	var wg sync.WaitGroup
+	for key := range keysAtOnce {
+		wg.Go(func() {
+			var err error
+			for state := 0; err == nil; state++ {
+				_, _, err = p.step(ctx, spec.RemoteStep{State: strconv.Itoa(state), In: &call{in: history.Int(int64(key))}})
+			}
+			if !errors.Is(err, errInterrupted) {
+				t.Error(err)
+			}
+		})
+	}
+	wg.Wait()
+	if err := p.Settle(); err != nil {
 		t.Error(err)
 	}
 }

@@ -28,4 +28,5 @@
 // serves all checks of a command. Replies have no ids, so before each verdict the trait Settle repeats the first
 // request, which exposes a reply that is left over. For the same reason only one request is ever under way. A sweep
 // announces the steps that it will need (spec.Prefetcher), and a program that offers batches gets them in one request.
+// Other searches need one step at a time. So many keys are checked at once, and their steps share a batch.
 package modelprogram

@@ -125,6 +125,9 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	if p.keys == sharedKeys {
 		s.Traits.SharedStateWork = stateBytes.Load // a byte takes about one unit on its way there and back
 	}
+	if p.takesBatches {
+		s.Traits.KeysAtOnce = keysAtOnce
+	}
 	s.ReadsTimes = p.needsTimes
 	s.Notices = append(notices, p.noteMisspelledReads(v)...)
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pinyon/engine/history"
@@ -34,10 +35,12 @@ type Program struct {
 	debug   bool
 	timeout time.Duration // for one reply
 	description
+	callers atomic.Int32 // the goroutines that wait for the answer to a step
 
 	mutex         sync.Mutex // guards all that follows
 	connection    *connection
-	request, line []byte // buffers
+	request, line []byte     // buffers
+	gathering     *gathering // or nil
 	// recent and older have the answers by request. When recent reaches generationBytes, it replaces older.
 	recent, older map[string]answer
 	recentBytes   int
@@ -151,10 +154,16 @@ func (p *Program) apply(ctx context.Context, step spec.RemoteStep) (next string,
 
 // answerTo returns the program's answer for a step. It fails as spec.Remote describes.
 func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer, err error) {
+	p.callers.Add(1)
+	defer p.callers.Add(-1)
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.isReliedOn = p.isReliedOn || !traits.HasOptionalSteps(ctx)
 	a, known := p.lookUp(step)
+	if !known && p.takesBatches && p.callers.Load() > 1 {
+		p.askTogether(ctx, step)
+		a, known = p.lookUp(step)
+	}
+	p.isReliedOn = p.isReliedOn || !traits.HasOptionalSteps(ctx)
 	if !known {
 		batch := []question{p.newQuestion(step)}
 		err = p.learn(ctx, batch)

@@ -20,6 +20,9 @@ type Of struct {
 	// SharedStateWork is set in the Subject of a program with shared keys. It returns the work of passing whole states to
 	// that program so far, in the units of spec.Verdict.Work, which leaves most of it out.
 	SharedStateWork func() int64
+	// KeysAtOnce is set in the Subject of a program that takes the steps of several keys in one request. It is the least
+	// number of workers that a check has by default.
+	KeysAtOnce int
 
 	// How a history is read.
 

@@ -79,6 +79,9 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 		}
 	}()
 	c := &checker{opts: WithDefaults(o), started: time.Now(), progress: &progress{}}
+	if o.Workers <= 0 {
+		c.opts.Workers = max(c.opts.Workers, s.Traits.KeysAtOnce)
+	}
 	if c.engine, err = plan.ParseEngine(o.Engine); err != nil {
 		return nil, err
 	}
