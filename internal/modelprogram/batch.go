@@ -53,14 +53,17 @@ func (p *Program) askTogether(ctx context.Context, step spec.RemoteStep) {
 	}
 	switch g := p.gathering; {
 	case g == nil:
-		g = &gathering{cancelled: ctx.Done(), steps: []spec.RemoteStep{step}, asked: make(chan struct{})}
-		defer close(g.asked)
+		g = &gathering{cancelled: ctx.Done(), steps: make([]spec.RemoteStep, 0, keysAtOnce), asked: make(chan struct{})}
+		g.steps = append(g.steps, step)
 		p.gathering = g
 		p.mutex.Unlock()
 		runtime.Gosched() // lets those that the last batch has answered come to their next steps
 		p.mutex.Lock()
 		p.gathering = nil
-		p.prefetchLocked(ctx, g.steps)
+		p.mutex.Unlock()
+		defer p.mutex.Lock()
+		defer close(g.asked)
+		p.prefetch(ctx, g.steps)
 	case g.cancelled == ctx.Done():
 		g.steps = append(g.steps, step)
 		p.mutex.Unlock()
@@ -71,13 +74,6 @@ func (p *Program) askTogether(ctx context.Context, step spec.RemoteStep) {
 
 // prefetch is the Prefetch of spec.Remote.
 func (p *Program) prefetch(ctx context.Context, steps []spec.RemoteStep) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.prefetchLocked(ctx, steps)
-}
-
-// prefetchLocked is prefetch for a caller that holds p.mutex.
-func (p *Program) prefetchLocked(ctx context.Context, steps []spec.RemoteStep) {
 	for len(steps) > 0 && ctx.Err() == nil {
 		steps = p.prefetchBatch(ctx, steps)
 	}
@@ -85,6 +81,8 @@ func (p *Program) prefetchLocked(ctx context.Context, steps []spec.RemoteStep) {
 
 // prefetchBatch asks for as many of steps as fit into a batch. It returns the others, or none after a failure.
 func (p *Program) prefetchBatch(ctx context.Context, steps []spec.RemoteStep) []spec.RemoteStep {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
 	batch := make([]question, 0, min(len(steps), maxBatchSteps))
 	size := 0
 	isRepeat := func(q question) bool { return q.request == string(p.request) }

@@ -42,7 +42,7 @@ type Program struct {
 	request, line []byte     // buffers
 	gathering     *gathering // or nil
 	// recent and older have the answers by request. When recent reaches generationBytes, it replaces older.
-	recent, older map[string]answer
+	recent, older map[string]*answer
 	recentBytes   int
 	// unsettled has the batches that were answered since the last describe. None is older than unsettledSince.
 	unsettled      [][]question
@@ -77,7 +77,7 @@ func Connect(process Process, command string, debug bool) (*Program, error) {
 func (p *Program) open(ctx context.Context, process Process) (d description, err error) {
 	p.connection = newConnection(process, p.timeout)
 	// The answers of two processes are not mixed, since each may write a state in its own way.
-	p.recent = map[string]answer{}
+	p.recent = map[string]*answer{}
 	p.older = nil
 	p.recentBytes = 0
 	p.unrepeated = nil
@@ -153,7 +153,7 @@ func (p *Program) apply(ctx context.Context, step spec.RemoteStep) (next string,
 }
 
 // answerTo returns the program's answer for a step. It fails as spec.Remote describes.
-func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer, err error) {
+func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a *answer, err error) {
 	p.callers.Add(1)
 	defer p.callers.Add(-1)
 	p.mutex.Lock()
@@ -167,7 +167,7 @@ func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer,
 	if !known {
 		batch := []question{p.newQuestion(step)}
 		err = p.learn(ctx, batch)
-		a = batch[0].answer
+		a = &batch[0].answer
 	}
 	switch {
 	case p.failure != nil:
@@ -182,7 +182,7 @@ func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer,
 }
 
 // lookUp returns the answer for a step, if it is remembered. It leaves the request in p.request.
-func (p *Program) lookUp(step spec.RemoteStep) (a answer, known bool) {
+func (p *Program) lookUp(step spec.RemoteStep) (a *answer, known bool) {
 	p.request = p.appendRequest(p.request[:0], step)
 	if a, known := p.recent[string(p.request)]; known {
 		return a, true
@@ -221,7 +221,7 @@ func (p *Program) learn(ctx context.Context, batch []question) error {
 	}
 	p.unsettled = append(p.unsettled, batch)
 	for _, q := range batch {
-		p.remember(q.request, q.answer)
+		p.remember(q.request, new(q.answer))
 	}
 	if p.debug {
 		p.unrepeated = append(p.unrepeated, batch...)
@@ -230,10 +230,10 @@ func (p *Program) learn(ctx context.Context, batch []question) error {
 }
 
 // remember keeps the answer to a request.
-func (p *Program) remember(request string, a answer) {
+func (p *Program) remember(request string, a *answer) {
 	if p.recentBytes > generationBytes {
 		p.older = p.recent
-		p.recent = map[string]answer{}
+		p.recent = map[string]*answer{}
 		p.recentBytes = 0
 	}
 	p.recent[request] = a
