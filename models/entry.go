@@ -45,6 +45,7 @@ func bindable(e Entry, ops []decode.Decoder, model func(initial history.Value) (
 			return nil, err
 		}
 		s.Traits = e.Traits
+		s.View.HasPlainWrites = s.View.HasPlainWrites || e.hasPlainWrites
 		if e.Keyed {
 			err = checkKeyless(h, s, e.Name, ops)
 		}

@@ -304,7 +304,7 @@ func kvEntry() Entry {
 				{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0
 				{YieldsTo: "register"}, {YieldsTo: "cas-register"},
 			}}},
-		Keyed: true,
+		Keyed: true, hasPlainWrites: true,
 	}, kvOps(), func(initial history.Value) (spec.Model[history.Value, KVIn, history.Value], error) {
 		return KV(initial), nil
 	}))
