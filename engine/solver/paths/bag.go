@@ -95,7 +95,10 @@ func newBag(p *Problem) (b *bag, twice []int32) {
 // and without it the rest is as legal.
 func (b *bag) number(p *Problem, add, take []int32, peeks algo.Lists) {
 	a, v := p.Accesses(), p.Rules.View
-	b.peeks, b.peekFrom = peeks.All, []int32{0}
+	b.peeks = peeks.All
+	b.peekFrom = make([]int32, 1, 1+peeks.Len())
+	b.add = make([]int32, 0, peeks.Len())
+	b.take = make([]int32, 0, peeks.Len())
 	for x := range peeks.Len() {
 		if take[x] < 0 && len(peeks.Of(x)) == 0 && (add[x] < 0 || v.Info[add[x]]) {
 			continue

@@ -34,6 +34,7 @@ import (
 // are few.
 func solveStack(f *field) (line []int32, bad *conflict) {
 	s := newStacked(f)
+	line = make([]int32, 0, len(f.bag.ops))
 	root := level{item: -1, beyond: len(f.byLo)}
 	for k, e := range f.bag.empties {
 		s.seen = append(s.seen, sight{f.free[k], e})
@@ -95,7 +96,7 @@ type stacked struct {
 }
 
 func newStacked(f *field) *stacked {
-	s := &stacked{field: f, position: make([]int32, f.end+2)}
+	s := &stacked{field: f, position: make([]int32, f.end+2), ends: make([]int32, 0, 2*len(f.byLo))}
 	for _, i := range f.byLo {
 		s.position[f.span[i].lo], s.position[f.span[i].hi] = 1, 1
 	}
@@ -210,6 +211,7 @@ func (s *stacked) conflict(first, beyond int) *conflict {
 
 // blocks are the items whose operations fit on one slot.
 func (s *stacked) blocks() (blocks []block) {
+	blocks = make([]block, 0, len(s.span)-len(s.byLo))
 	for i, sp := range s.span {
 		if sp.lo >= sp.hi {
 			blocks = append(blocks, block{slot: sp.hi, item: int32(i)})
