@@ -167,7 +167,7 @@ func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a *answer
 	if !known {
 		batch := []question{p.newQuestion(step)}
 		err = p.learn(ctx, batch)
-		a = &batch[0].answer
+		a = new(batch[0].answer) // a restart may fill in the batch again
 	}
 	switch {
 	case p.failure != nil:
