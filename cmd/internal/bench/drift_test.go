@@ -71,10 +71,17 @@ func driftCases() map[string]preparer {
 		"easy":                             generated(gen.Shape{Model: "kv", Clients: 20, Ops: 1000, Keys: 100}, benchJob{}),
 		"appends, explained":               explained(appends, ""),
 		"counter, explained":               explained(counter, ""),
-		"transactions, explained":          explained(transactions, "strong-session-read-committed"),
-		"transactions, dry run":            dryRun(transactions),
-		"polls before an older write":      pollsBeforeOlderWrite,
-		"lists, with a proof":              proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
+		"log, explained":                   explained(gen.Shape{Model: "log", Clients: 5, Ops: 10_000, Stale: true}, ""),
+		"mutex, explained":                 explained(gen.Shape{Model: "mutex", Clients: 5, Ops: 10_000, Stale: true}, ""),
+		"ids, explained":                   repeatedID,
+		"YAML counter, explained": func(ctx context.Context) (benchedCheck, error) {
+			h, _, err := counterThatGoesBack(1)
+			return explainedRaw(ctx, h, pinyon.Options{Model: counterModel}, io.Discard), err
+		},
+		"transactions, explained":     explained(transactions, "strong-session-read-committed"),
+		"transactions, dry run":       dryRun(transactions),
+		"polls before an older write": pollsBeforeOlderWrite,
+		"lists, with a proof":         proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
 	}
 }
 
@@ -100,14 +107,67 @@ func explained(s gen.Shape, level string) preparer {
 	s.Reads = .5
 	return func(ctx context.Context) (benchedCheck, error) {
 		h, err := s.History()
-		return func() (*spec.Verdict, error) {
-			r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Level: level, Budget: time.Hour})
-			if err != nil {
-				return nil, err
-			}
-			r.Report.Context = ctx
-			return r.Report.Verdict, report.Text(io.Discard, &r.Report, report.Options{})
-		}, err
+		return explainedRaw(ctx, h, pinyon.Options{Level: level}, io.Discard), err
+	}
+}
+
+func explainedRaw(ctx context.Context, h *history.Raw, o pinyon.Options, text io.Writer) benchedCheck {
+	o.Budget = time.Hour
+	return func() (*spec.Verdict, error) {
+		r, err := pinyon.CheckRaw(ctx, h, o)
+		if err != nil {
+			return nil, err
+		}
+		r.Report.Context = ctx
+		return r.Report.Verdict, report.Text(text, &r.Report, report.Options{})
+	}
+}
+
+// repeatedID has a generator whose last id is its first again, and so is lower than all the others before it.
+func repeatedID(ctx context.Context) (benchedCheck, error) {
+	const ids = 10_000
+	file := bytes.NewBufferString(`{"pinyon":"history","version":1,"model":"monotonic-ids"}` + "\n")
+	for i := range ids + 1 {
+		fmt.Fprintf(file, `{"process":0,"f":"generate","out":%d,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n", i%ids, 2*i, 2*i+1)
+	}
+	h, err := history.ReadNative("-", file)
+	return explainedRaw(ctx, h, pinyon.Options{}, io.Discard), err
+}
+
+const counterModel = "testdata/counter.yaml"
+
+// counterThatGoesBack returns a long history with one late read that is far too low, and the value of that read.
+func counterThatGoesBack(seed uint64) (h *history.Raw, wrong int64, err error) {
+	h, err = gen.Shape{Model: "counter", Clients: 5, Ops: 10_000, Reads: .5, Seed: seed}.History()
+	if err != nil {
+		return nil, 0, err
+	}
+	records := h.Records()
+	late := records.Ops[9000:]
+	read := &late[slices.IndexFunc(late, func(op history.Op[history.Value, history.Value]) bool { return op.F == "read" })]
+	right, _ := read.Out.Int64()
+	wrong = right - 200
+	read.Out = history.Int(wrong)
+	return history.Pack(records), wrong, nil
+}
+
+// The engine names two reads: the wrong one, and the first that saw more. The explanation takes a shortcut to them,
+// and must blame neither the right one, nor later reads whose order is hard to find.
+func TestLongCustomHistoryBlamesTheWrongRead(t *testing.T) {
+	effort.Slow(t)
+	for seed := range uint64(4) {
+		h, wrong, err := counterThatGoesBack(seed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var text bytes.Buffer
+		if _, err := explainedRaw(t.Context(), h, pinyon.Options{Model: counterModel}, &text)(); err != nil {
+			t.Fatal(err)
+		}
+		blames := bytes.Contains(text.Bytes(), fmt.Appendf(nil, "read = %d  it should have returned", wrong))
+		if !blames || bytes.Contains(text.Bytes(), []byte("wrong results")) {
+			t.Errorf("seed %d: want only the read of %d blamed, got\n%s", seed, wrong, &text)
+		}
 	}
 }
 

@@ -34,6 +34,9 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 	if a.Definitions.Model.Traits.IsProgram() {
 		return nil
 	}
+	if analysis, ok := a.Definitions.Model.Analysis(); ok && analysis.Initial == "" && analysis.Traits.OldData == nil {
+		return nil // it takes no initial value
+	}
 	o.Engine.Progress = nil
 	a.Options = &o
 	var charging sync.Mutex // copies of a Result may be explained at the same time

@@ -93,15 +93,16 @@ func judgeMonotonic(b *generator, perClient bool) {
 		}
 		lower := getOrCreate(lowerByClient, client)
 		lower.when = b.when
-		if later, found := lower.after(s.op); found {
+		later, found := lower.after(s.op)
+		// One low number may follow many higher ones. Report it once.
+		isReported := len(b.found) > 0 && b.found[len(b.found)-1].Ops[0] == later
+		if found && !isReported {
 			b.report(true, "id went back", []int{later, s.op}, "%s returned %s after %s had returned %s",
 				b.when.where(later), decode.Brief(b.Ops[later].Out), b.when.where(s.op), decode.Brief(op.Out))
 		}
 		// The operation is its own tag, so that after returns an operation.
 		lower.add(s.op, s.op)
 	}
-	// One low number may follow many higher ones. Report it once.
-	b.found = slices.CompactFunc(b.found, func(x, y Finding) bool { return x.Ops[0] == y.Ops[0] })
 }
 
 // stampsOf decodes the known outputs. If they do not all have the same form, it sets b.err and returns nil.

@@ -108,6 +108,8 @@ func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() m
 	}
 	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
 		p.StepsPerResult = 20
+		p.Start = orderWithoutSuspect(e)
+		p.LikelyPlace = order.Places(p.Start, view.N)
 		if len(e.Suspects()) > 0 {
 			p.FailsAfter = func(x int32) bool { return precedesSuspects(e, e.Pool[x]) }
 		}
@@ -122,6 +124,32 @@ func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() m
 		return nil
 	}
 	return d
+}
+
+// orderWithoutSuspect returns a legal order, as indexes into the pool, that lacks the last operation which the engine
+// has named. It has all the others if that is possible, and else those that returned earlier. The engine finds such an
+// order many times faster than a diagnosis does. The result is nil if brief checks find none, or if the pool is too
+// short to be worth them.
+func orderWithoutSuspect(e *cores.Explorer) []int32 {
+	suspects := e.Returns(e.Suspects())
+	if len(e.Pool) <= scope.BriefPass || len(suspects) == 0 {
+		return nil
+	}
+	last := opset.Last(suspects, 1)
+	earlier := algo.Filter(e.Pool, func(x int32) bool { return e.Completed(x) && e.ByReturn(x, last[0]) < 0 })
+	parts := []cores.Core{{Ops: opset.Without(e.Pool, last)}, e.Cut(cores.Core{Ops: e.Pool, Seeds: earlier})}
+	if e.IsUpdate(last[0]) { // later results may need its effect
+		parts = parts[1:]
+	}
+	for _, c := range parts {
+		if v := e.CheckBrieflyAt(e.Case.Level, c); cores.Allowed(v) && len(v.Parts) == 1 {
+			ops := algo.Map(v.Parts[0].Witness, func(at int32) int32 { return c.Ops[at] })
+			// The check has ignored the results of the reads in flight, so their places mean nothing.
+			ops = slices.DeleteFunc(ops, func(x int32) bool { return !e.IsUpdate(x) && opset.Has(c.InFlight, x) })
+			return algo.Map(ops, func(x int32) int32 { return opset.IndexOf(e.Pool, x) })
+		}
+	}
+	return nil
 }
 
 // ownModel returns the Subject's own model of the pool, without an editor.

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
 
@@ -60,6 +61,7 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 		return Allowed(e.Check(Core{Ops: ops, InFlight: inFlight}))
 	}
 	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)
+	order.SortBy(omitted, e.View.Call) // much faster than comparisons, which then only settle the ties
 	algo.Sort32Func(omitted, e.ByCall)
 	isCertain = true
 	reservedWork := e.work / 3

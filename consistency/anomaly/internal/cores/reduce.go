@@ -103,7 +103,7 @@ func (e *Explorer) Reduce() {
 	}
 	open := algo.Filter(e.Core.Seeds, func(x int32) bool { return !e.Completed(x) })
 	done := e.Returns(e.Core.Ops)
-	sort.Search(len(done), func(i int) bool { return suffice(opset.Union(open, done[:i+1])) })
+	e.findShortest(done, func(prefix []int32) bool { return suffice(opset.Union(open, prefix)) })
 	done = e.Returns(e.Core.Seeds)
 	final := opset.Last(done, 1)
 	e.Shrink(slices.Concat(open, opset.Without(done, final)),
@@ -116,6 +116,28 @@ func (e *Explorer) Reduce() {
 		len(e.Closure(e.Core.Seeds).Ops) == len(e.Core.Ops) {
 		e.Core.InFlight = nil // the cut neither saves an operation nor hides a result
 	}
+}
+
+// findShortest offers prefixes of done, which is sorted by return, to suffice. The last one that it accepts is the
+// shortest that it would.
+func (e *Explorer) findShortest(done []int32, suffice func(prefix []int32) bool) {
+	// The length of that prefix is in low..high.
+	low := 1
+	high := len(done)
+	// Bisection would check most of a large core many times. But a prefix with all seeds suffices, and the engine tends
+	// to stop soon after the first impossible result. So try the last few lengths below that prefix first.
+	for high > LargeCore && !opset.Has(e.Core.Seeds, done[high-1]) {
+		high--
+	}
+	undecidedBefore := e.Undecided
+	for back := 1; back <= MaxExamined && high > LargeCore && low == 1 && e.Undecided == undecidedBefore; back *= 4 {
+		if suffice(done[:high-back]) {
+			high -= back
+		} else if e.Undecided == undecidedBefore {
+			low = high - back + 1
+		}
+	}
+	sort.Search(high-low+1, func(i int) bool { return suffice(done[:low+i]) })
 }
 
 // lighten shrinks a core once more, dropping first the seeds that need the most.

@@ -100,7 +100,7 @@ func newLossFinder(e *cores.Explorer, g *growth) *lossFinder {
 // it records stays true if the budget ends it early.
 func (l *lossFinder) evaluateObservations() {
 	// adder has the operation that added each element, or -1 if several did.
-	adder := map[scope.Element]int32{}
+	adder := make(map[scope.Element]int32, len(l.adds))
 	for _, a := range l.adds {
 		l.e.Pace.Check()
 		if _, twice := adder[a.Element]; twice {

@@ -24,7 +24,17 @@ func Has(set []int32, x int32) bool { return IndexOf(set, x) >= 0 }
 
 // Without returns those of ops that are not in the set, in the same order.
 func Without(ops, set []int32) []int32 {
-	return algo.Filter(ops, func(x int32) bool { return !Has(set, x) })
+	at := 0 // the place in the set after the previous operation; most lists ascend, so it often saves a search
+	return algo.Filter(ops, func(x int32) bool {
+		if at > 0 && set[at-1] >= x || at < len(set) && set[at] < x {
+			at, _ = slices.BinarySearch(set, x)
+		}
+		if at == len(set) || set[at] != x {
+			return true
+		}
+		at++
+		return false
+	})
 }
 
 // Last returns the last n of ops, or all of fewer.

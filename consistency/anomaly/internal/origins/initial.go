@@ -191,7 +191,7 @@ func cellUses(sc *scope.Scope, m spec.Machine) (cells []usedCell) {
 		described = nil
 	}
 	ops := slices.Clone(sc.View.Positions())
-	algo.Sort32Func(ops, sc.ByReturn)
+	sc.SortByReturn(ops)
 	// indexOf maps a cell to its index in cells.
 	indexOf := map[int32]int{}
 	for _, x := range ops {

@@ -29,6 +29,8 @@ type Problem struct {
 	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
+	// LikelyPlace has, by operation, its place in an order that fits the results beyond the dead end, or -1. It may be nil.
+	LikelyPlace []int32
 	// StepsPerResult is what New may spend, beyond Work, for each result by which it lengthens Start.
 	StepsPerResult int64
 	// FailsAfter reports whether the verdict has placed the violation later than x. It may be nil.

@@ -301,7 +301,7 @@ func (s *search) readyAfter(n *node) []int32 {
 }
 
 // byLikelihood sorts completed operations as the guide has them. The others follow: first the reads, and then the
-// writes by the middle of their intervals.
+// writes by LikelyPlace, or else by the middle of their intervals.
 func (s *search) byLikelihood(a, b int32) int {
 	d := s.d
 	if s.place[a] != s.place[b] {
@@ -312,6 +312,9 @@ func (s *search) byLikelihood(a, b int32) int {
 			return -1
 		}
 		return 1
+	}
+	if likely := d.LikelyPlace; likely != nil && likely[a] != likely[b] {
+		return cmp.Compare(uint32(likely[a]), uint32(likely[b]))
 	}
 	v := d.view
 	return cmp.Or(cmp.Compare(v.Call[a]/2+v.Ret[a]/2, v.Call[b]/2+v.Ret[b]/2), cmp.Compare(a, b))

@@ -153,11 +153,31 @@ func (r *Replay) MissedUpdate() int32 {
 	isHopeless := r.Explorer.UntilHopeless()
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
 	for _, u := range slices.Backward(r.lastSeen(algo.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
-		if !isHopeless() && r.PassesWithout(u) {
+		if !isHopeless() && !r.keepsItsPlace(u) && r.PassesWithout(u) {
 			return u
 		}
 	}
 	return -1
+}
+
+// keepsItsPlace reports whether the core is a large one of a collection, in which the result of a later update counts
+// u, as the position of an append does, and nothing can have stood in for u. That saves the check without u.
+func (r *Replay) keepsItsPlace(u int32) bool {
+	e := r.Explorer
+	if !e.Family.Collects() || len(e.Core.Ops) <= cores.LargeCore {
+		return false
+	}
+	at := slices.Index(r.Order, u)
+	state := r.States[at]
+	for _, y := range algo.Filter(r.Order[at+1:], e.IsUpdate) {
+		next, isLegal := r.step(state, y)
+		if !isLegal {
+			mayStandIn := func(z int32) bool { return (z == r.Culprit || !e.Certain(z)) && e.IsUpdate(z) && !e.Precedes(y, z) }
+			return e.Certain(y) && !slices.ContainsFunc(e.Core.Ops, mayStandIn)
+		}
+		state = next
+	}
+	return false
 }
 
 // Repeated fits a result that is right if one update happened twice.

@@ -152,8 +152,14 @@ func (sc *Scope) ByReturn(a, b int32) int {
 // Returns lists the completed ones of ops in the order of their returns.
 func (sc *Scope) Returns(ops []int32) []int32 {
 	ops = algo.Filter(ops, sc.Completed)
-	algo.Sort32Func(ops, sc.ByReturn)
+	sc.SortByReturn(ops)
 	return ops
+}
+
+// SortByReturn sorts ops as ByReturn compares them.
+func (sc *Scope) SortByReturn(ops []int32) {
+	order.SortBy(ops, sc.View.Ret) // much faster than comparisons, which then only settle the ties
+	algo.Sort32Func(ops, sc.ByReturn)
 }
 
 // Source says where a story.Link comes from.
