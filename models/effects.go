@@ -17,8 +17,7 @@ func registerEffect(in RegisterIn, out *history.Value) history.Effect {
 	return effect
 }
 
-// kvEffect returns the effect of an operation on one key. gone is what an absent key reads as. kvEntry promises that all
-// writes are plain (hasPlainWrites).
+// kvEffect returns the effect of an operation on one key. gone is what an absent key reads as.
 func kvEffect(in KVIn, out *history.Value, gone history.Value) history.Effect {
 	switch { // nearly all operations are one of these, and an oracle may ask about each
 	case in.F == "get" && out != nil:

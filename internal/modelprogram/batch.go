@@ -53,8 +53,7 @@ func (p *Program) askTogether(ctx context.Context, step spec.RemoteStep) {
 	}
 	switch g := p.gathering; {
 	case g == nil:
-		g = &gathering{cancelled: ctx.Done(), steps: make([]spec.RemoteStep, 0, keysAtOnce), asked: make(chan struct{})}
-		g.steps = append(g.steps, step)
+		g = &gathering{cancelled: ctx.Done(), steps: []spec.RemoteStep{step}, asked: make(chan struct{})}
 		p.gathering = g
 		p.mutex.Unlock()
 		runtime.Gosched() // lets those that the last batch has answered come to their next steps

@@ -5,9 +5,7 @@ package paths
 // decideUnique learns of one such element from each conflict. Their number grows with the history, so that alone takes
 // quadratic time. But a conflict among some of the elements is a conflict of all (shrink.go), and most conflicts are
 // among elements that were added at about the same time. So they are looked for in windows of such elements first.
-//
-// That does not hold for a stack, where an element is in conflict with the one below it, however old that is. But one
-// pass finds all such conflicts.
+// In a stack, an element is also in conflict with the one below it, however old that is. One pass finds all of those.
 
 import (
 	"slices"

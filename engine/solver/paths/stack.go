@@ -34,7 +34,6 @@ import (
 // are few.
 func solveStack(f *field) (line []int32, bad *conflict) {
 	s := newStacked(f)
-	line = make([]int32, 0, len(f.bag.ops))
 	root := level{item: -1, beyond: len(f.byLo)}
 	for k, e := range f.bag.empties {
 		s.seen = append(s.seen, sight{f.free[k], e})
