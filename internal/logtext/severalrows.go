@@ -19,7 +19,7 @@ const SelectRows = "select rows"
 
 // parseSeveralRows parses a statement on several rows. found is false if the text is none.
 func parseSeveralRows(text string) (s Statement, found bool, err error) {
-	if m := patterns()["select rows"].FindStringSubmatch(text); m != nil {
+	if m := matchForm("select rows", text); m != nil {
 		s = Statement{Verb: SelectRows, Table: plain(m[3]), Columns: []string{plain(m[1]), plain(m[2])}}
 		s.Arguments = patterns()["literal"].FindAllString(m[5], -1)
 		if m[4] != "" && plain(m[4]) != s.Columns[0] {
@@ -27,7 +27,7 @@ func parseSeveralRows(text string) (s Statement, found bool, err error) {
 		}
 		return s, true, nil
 	}
-	m := patterns()["insert rows"].FindStringSubmatch(text)
+	m := matchForm("insert rows", text)
 	if m == nil {
 		return s, false, nil
 	}

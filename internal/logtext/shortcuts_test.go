@@ -23,3 +23,16 @@ func TestShortcutsEqualThePatterns(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAWordOfItsOwnMakesASettingOfATransaction(t *testing.T) {
+	for text, want := range map[string]string{
+		"SET TRANSACTION READ ONLY":         "set transaction read only",
+		"SET SESSION TRANSACTION READ ONLY": "set session transaction read only",
+		"SET k transaction":                 "set",
+		"SET k 'one transaction more'":      "set",
+	} {
+		if s, err := ParseStatement(text, nil); err != nil || s.Verb != want {
+			t.Errorf("%s: got %q, %v; want %q", text, s.Verb, err, want)
+		}
+	}
+}

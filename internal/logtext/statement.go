@@ -84,14 +84,14 @@ func ParseStatement(text string, parameters []reading.Part) (Statement, error) {
 		return Statement{}, errors.New("it is empty")
 	}
 	verb := strings.ToLower(words[0])
-	lower := strings.ToLower(strings.Join(words, " "))
+	isFollowedBy := func(word string) bool { return len(words) > 2 && strings.EqualFold(words[1], word) }
+	isTransaction := func(word string) bool { return strings.EqualFold(word, "transaction") }
 	switch {
 	case slices.Contains([]string{"begin", "start", "commit", "end", "rollback", "abort", "savepoint"}, verb),
-		strings.HasPrefix(lower, "release savepoint"), verb == "set" && strings.Contains(lower, " transaction "):
-		return Statement{Verb: lower}, nil
-	case verb == "select", verb == "update", verb == "insert", strings.HasPrefix(lower, verb+" into "),
-		strings.HasPrefix(lower,
-			"delete from "):
+		verb == "release" && len(words) > 1 && strings.HasPrefix(strings.ToLower(words[1]), "savepoint"),
+		verb == "set" && slices.ContainsFunc(words[:len(words)-1], isTransaction):
+		return Statement{Verb: strings.ToLower(strings.Join(words, " "))}, nil
+	case verb == "select", verb == "update", verb == "insert", isFollowedBy("into"), verb == "delete" && isFollowedBy("from"):
 		return parseSQL(singleSpaces(text))
 	case verb == "set" && len(words) == 4 && strings.EqualFold(words[3], "nx"):
 		return Statement{Verb: "setnx", Arguments: words[1:3]}, nil
@@ -164,6 +164,16 @@ func testsColumnTwice(text string) bool {
 	})
 }
 
+// matchForm returns the submatches of a pattern whose name starts with the verb of its statements, or nil. It compares
+// the verbs first, since even a mismatch takes a long pattern much time.
+func matchForm(name, text string) []string {
+	wanted, _, _ := strings.Cut(name, " ")
+	if verb, _, _ := strings.Cut(text, " "); !strings.EqualFold(verb, wanted) {
+		return nil
+	}
+	return patterns()[name].FindStringSubmatch(text)
+}
+
 func parseSQL(text string) (Statement, error) {
 	if strings.Contains(strings.ToLower(text), " and ") && testsColumnTwice(text) {
 		return Statement{}, errors.New("it tests one column twice")
@@ -171,7 +181,7 @@ func parseSQL(text string) (Statement, error) {
 	if s, found, err := parseSeveralRows(text); found {
 		return s, err
 	}
-	if m := patterns()["select"].FindStringSubmatch(text); m != nil {
+	if m := matchForm("select", text); m != nil {
 		s := Statement{Verb: "select" + strings.ToLower(m[4]), Table: plain(m[2]), Where: tests(m[3])}
 		for _, column := range strings.Split(m[1], ",") {
 			// Beside other columns, one that the WHERE names only repeats the key.
@@ -184,10 +194,10 @@ func parseSQL(text string) (Statement, error) {
 		}
 		return s, nil
 	}
-	if m := patterns()["delete"].FindStringSubmatch(text); m != nil {
+	if m := matchForm("delete", text); m != nil {
 		return Statement{Verb: "delete", Table: plain(m[1]), Where: tests(m[2]), If: tests(m[3])}, nil
 	}
-	if m := patterns()["update"].FindStringSubmatch(text); m != nil {
+	if m := matchForm("update", text); m != nil {
 		column := plain(m[2])
 		s := Statement{Verb: "update", Table: plain(m[1]), Columns: []string{column}, Where: tests(m[7]),
 			If: tests(m[8])}

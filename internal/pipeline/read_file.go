@@ -66,7 +66,9 @@ func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error)
 		Oracles: []report.DryRunOracle{}, Kinds: []report.OperationKind{}, Unused: []report.Unused{},
 		Assumptions: []string{}, Notices: []string{}, Warnings: []string{},
 	}
-	o.Parse.Transcript = &importers.Transcript{}
+	if !o.IsDraft {
+		o.Parse.Transcript = &importers.Transcript{}
+	}
 	run := func() error {
 		input, err := interpret.Load(ctx, path, &o)
 		if err != nil {

@@ -71,6 +71,7 @@ func (r *jsonRows) object() ([]entry, error) {
 		es = append(es, e)
 	}
 	r.at++
+	r.fields = es // it may have grown
 	return es, nil
 }
 

@@ -28,7 +28,7 @@ func cutLog(text string) logLine {
 		}
 		at = to
 		t := text[from:to]
-		if _, isKind := kinds[strings.TrimPrefix(t, ":")]; !isKind || t[0] != ':' {
+		if t != ":invoke" && t != ":ok" && t != ":fail" && t != ":info" {
 			prevFrom, prevTo = from, to
 			continue
 		}

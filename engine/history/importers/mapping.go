@@ -135,6 +135,8 @@ type Mapping struct {
 	derives    bool // some assignment needs tablederive.go
 	// byOperation has the names such as out.get, and whether a row has used each.
 	byOperation map[string]bool
+	ownNames    map[string]map[string]string // the same names, by operation and then by their first part
+	statements  *statementLog                // nil until the table has been read for statement=
 	// onlyByOperation lists the names, such as out, that have columns only for single operations.
 	onlyByOperation []string
 	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed

@@ -14,6 +14,8 @@ import (
 
 // tableReader reads rows by a mapping.
 type tableReader struct {
+	nullWords []string // those of nil= in the mapping
+
 	src         *source
 	m           *Mapping
 	opts        *Options
@@ -123,6 +125,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		m.choices = more.choices
 		m.hasAnswers = more.hasAnswers
 	}
+	r.nullWords = m.words["nil"]
 	for name, columns := range m.columns {
 		r.fields[name[0]] = append(r.fields[name[0]], tableField{name, columns, -1})
 	}
@@ -282,7 +285,7 @@ func (r *tableReader) checkNames(names []string) error {
 	r.findValueColumns(names)
 	for _, fields := range r.fields {
 		for i, f := range fields {
-			if len(f.columns) == 1 && r.m.words["nil"] == nil {
+			if len(f.columns) == 1 {
 				fields[i].plain = columnOf(names, f.columns[0].text)
 			}
 		}
@@ -355,7 +358,11 @@ func (r *tableReader) get(row *tableRow, name string) (cell, error) {
 			continue
 		}
 		if f.plain >= 0 && f.plain < len(row.cells) && utf8.ValidString(row.cells[f.plain].text) {
-			return *row.parsed(f.plain), nil
+			c := *row.parsed(f.plain)
+			if r.isNull(c, name, false) {
+				c.v = history.Null
+			}
+			return c, nil
 		}
 		return r.combine(row, name, f.columns)
 	}
@@ -401,10 +408,11 @@ func (r *tableReader) combine(row *tableRow, name string, columns []column) (cel
 // empty does so only as an input or an output, and not where it is one of
 // several.
 func (r *tableReader) isNull(c cell, name string, several bool) bool {
-	if c.text == "" && (c.v == history.Absent || c.v == history.String("")) && (several || name != "in" && name != "out") {
+	if r.nullWords == nil ||
+		c.text == "" && (c.v == history.Absent || c.v == history.String("")) && (several || name != "in" && name != "out") {
 		return false
 	}
-	return slices.ContainsFunc(r.m.words["nil"], func(word string) bool { return strings.EqualFold(word, c.text) })
+	return slices.ContainsFunc(r.nullWords, func(word string) bool { return strings.EqualFold(word, c.text) })
 }
 
 // common reads what operations and invocations share.

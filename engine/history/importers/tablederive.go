@@ -31,11 +31,17 @@ func (m *Mapping) assignDerived(name, value string) bool {
 	base, op, isForOne := strings.Cut(name, ".")
 	switch {
 	case isForOne && op != "" && (slices.Contains(namesByOperation, base) || base == "f" || base == "outcome"):
-		name = base + "." + opName(logtext.Unescape(op))
+		op = opName(logtext.Unescape(op))
+		name = base + "." + op
 		if m.byOperation == nil {
 			m.byOperation = map[string]bool{}
+			m.ownNames = map[string]map[string]string{}
+		}
+		if m.ownNames[op] == nil {
+			m.ownNames[op] = map[string]string{}
 		}
 		m.byOperation[name] = false
+		m.ownNames[op][base] = name
 	case name == "outcome" && len(logtext.SplitEscaped(value, '+')) > 1:
 	case !slices.Contains([]string{
 		"statement", "if", "if-absent", "version", "prefix", "receipt", "pair", "steps",
@@ -91,7 +97,7 @@ func (m *Mapping) completeDerived() {
 
 // columnsFor returns the columns that a name has for one operation.
 func (m *Mapping) columnsFor(name, operation string) []column {
-	if own := m.columns[name+"."+operation]; own != nil || slices.Contains(m.onlyByOperation, name) {
+	if own := m.columns[m.ownNames[operation][name]]; own != nil || slices.Contains(m.onlyByOperation, name) {
 		return own
 	}
 	return m.columns[name]
@@ -100,13 +106,22 @@ func (m *Mapping) columnsFor(name, operation string) []column {
 // deriver works out the cells of rows.
 type deriver struct {
 	*tableReader
-	schema        logtext.Schema
 	versions      versionedValues
 	deliveries    map[receipt]delivery
-	verbs         map[string]bool        // the names of the statements that the log has
 	inTransaction map[history.Value]bool // by process
 	names         map[string]string      // the results of StatementName
+	cells         map[string]cell        // tableRow.derived, which each row takes over from the one before
 }
+
+// statementLog is what the statements of a table show together. It is kept if the table must be read again.
+type statementLog struct {
+	schema logtext.Schema
+	verbs  map[string]bool // the names of the statements that the log has
+	// parsed has up to maxParsed statements by their text. It leaves out those with values, which seldom repeat.
+	parsed map[string]logtext.Statement
+}
+
+const maxParsed = 1 << 12
 
 // rowStatement is the statement of a row, and the cell that it was parsed from.
 type rowStatement struct {
@@ -127,16 +142,16 @@ func (d *deriver) nameOf(verb string) string {
 // withDerivedCells returns a function that derives the cells of a row and then calls visit. Statements and versions
 // make sense only together with the other rows, so for those it first reads the whole table.
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
-	d := &deriver{tableReader: r, schema: logtext.Schema{}, deliveries: map[receipt]delivery{}}
-	d.names = map[string]string{}
-	d.verbs = map[string]bool{}
+	d := &deriver{tableReader: r, cells: map[string]cell{}, names: map[string]string{}, deliveries: map[receipt]delivery{}}
 	d.inTransaction = map[history.Value]bool{}
 	r.deriver = d
-	if r.m.columns["statement"] != nil {
+	if r.m.columns["statement"] != nil && r.m.statements == nil {
+		log := &statementLog{schema: logtext.Schema{}, verbs: map[string]bool{}, parsed: map[string]logtext.Statement{}}
+		r.m.statements = log
 		err := r.rows(func(row *tableRow) error {
 			statement, _, err := d.parseStatement(row)
-			d.schema.Learn(statement)
-			d.verbs[d.nameOf(statement.Verb)] = true
+			log.schema.Learn(statement)
+			log.verbs[d.nameOf(statement.Verb)] = true
 			return err
 		})
 		if err != nil {
@@ -171,15 +186,17 @@ func (d *deriver) skips(row *tableRow) bool { return d.m.word(row.name, "skip") 
 
 // derive sets row.name and row.derived, except for what a condition or a receipt changes.
 func (d *deriver) derive(row *tableRow) error {
-	row.derived = map[string]cell{}
+	clear(d.cells)
+	row.derived = d.cells
 	for _, name := range d.m.onlyByOperation {
 		row.derived[name] = cell{line: int(row.line)}
 	}
 	if err := d.deriveName(row); err != nil {
 		return err
 	}
+	ownNames := d.m.ownNames[row.name]
 	for _, name := range namesByOperation {
-		if own := name + "." + row.name; d.m.columns[own] != nil {
+		if own := ownNames[name]; own != "" {
 			d.m.byOperation[own] = true
 			c, err := d.get(row, own)
 			if err != nil {
@@ -221,7 +238,7 @@ func (d *deriver) deriveName(row *tableRow) error {
 		return err
 	}
 	row.name = opName(f.text)
-	own := "f." + row.name
+	own := d.m.ownNames[row.name]["f"]
 	row.options = d.m.columns[own]
 	for _, one := range row.options {
 		d.m.byOperation[own] = true
@@ -250,7 +267,7 @@ func printedValue(c cell) cell {
 // deriveStatus chooses the first filled column of outcome=, and applies missing= and anyOtherStatus to it.
 func (d *deriver) deriveStatus(row *tableRow) error {
 	status := cell{line: int(row.line)}
-	if own := "outcome." + row.name; d.m.columns[own] != nil {
+	if own := d.m.ownNames[row.name]["outcome"]; d.m.columns[own] != nil {
 		d.m.byOperation[own] = true
 	}
 	for _, one := range d.m.columnsFor("outcome", row.name) {
@@ -301,11 +318,19 @@ func (d *deriver) parseStatement(row *tableRow) (logtext.Statement, cell, error)
 		list, _ := row.find(column) // without its parameters, the statement is refused below
 		parameters = append(parameters, logtext.Parts(list.v)...)
 	}
+	parsed := d.m.statements.parsed
+	if statement, isKnown := parsed[text.text]; isKnown && parameters == nil {
+		return statement, text, nil
+	}
 	statement, err := logtext.ParseStatement(text.text, parameters)
 	if err != nil {
-		err = d.fail(text, "statement", "cannot read %s: %v", orNone(text.text), err)
+		return statement, text, d.fail(text, "statement", "cannot read %s: %v", orNone(text.text), err)
 	}
-	return statement, text, err
+	hasValue := statement.Assigned != nil || len(statement.Arguments) > 1
+	if !hasValue && parameters == nil && len(parsed) < maxParsed {
+		parsed[text.text] = statement
+	}
+	return statement, text, nil
 }
 
 // splitStatement derives the operation, the key and the input from the statement of a row.
@@ -314,17 +339,17 @@ func (d *deriver) splitStatement(row *tableRow) error {
 	if err != nil {
 		return err
 	}
-	row.statement = &rowStatement{statement, at}
+	row.statement = rowStatement{statement, at}
 	return d.splitParsed(row, statement, at)
 }
 
 // splitParsed is splitStatement for a statement that has been parsed from the cell at.
 func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cell) error {
-	verb, key, literals, err := d.schema.Split(statement)
+	verb, key, literals, err := d.m.statements.schema.Split(statement)
 	if err != nil {
 		return d.fail(at, "statement", "cannot read %s: %v", orNone(at.text), err)
 	}
-	var values []history.Value
+	values := make([]history.Value, 0, 2)
 	for _, literal := range literals {
 		if strings.EqualFold(literal, "null") {
 			literal = "null"

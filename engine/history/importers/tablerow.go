@@ -29,9 +29,9 @@ type tableRow struct {
 	// are set together with derived.
 	name, status string
 	options      []column
-	answer       *tableRow     // the response to this request; see tablepairs.go
-	statement    *rowStatement // with statement=; set together with derived
-	position     int           // counts requests and responses from 1; 0 in other tables
+	answer       *tableRow    // the response to this request; see tablepairs.go
+	statement    rowStatement // with statement=; set together with derived
+	position     int          // counts requests and responses from 1; 0 in other tables
 }
 
 // csvTable is what all rows of a CSV table share.

@@ -51,6 +51,7 @@ func ReadSample(path string, o Options) (*Sample, error) {
 	sample := &Sample{}
 	// texts has, for each set of filled columns, the texts that each of those columns has shown.
 	texts := map[string][]map[history.Value]bool{}
+	harmless := map[history.Value]bool{}
 	var names []string
 	var values []history.Value
 	err = src.rows(isHeader, func(row *tableRow) error {
@@ -68,7 +69,7 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		}
 		isNew := len(sample.Rows) < firstRows
 		for i, seen := range texts[shape] {
-			if v := values[i]; !seen[v] && (len(seen) < fewTexts || len(seen) < 2*fewTexts && reportsError(v)) {
+			if v := values[i]; !seen[v] && (len(seen) < fewTexts || len(seen) < 2*fewTexts && reportsError(v, harmless)) {
 				seen[v] = true
 				isNew = true
 			}
@@ -134,14 +135,15 @@ func (*Sample) Time(v history.Value, unit time.Duration) (int64, bool) {
 }
 
 // reportsError reports whether a cell looks like an error. A column of values may hold its first one very late, and a
-// proposal that missed it would take it for a success.
-func reportsError(v history.Value) bool {
+// proposal that missed it would take it for a success. harmless keeps the texts that are no error, since a guess is slow.
+func reportsError(v history.Value, harmless map[history.Value]bool) bool {
 	text, isText := v.Str()
-	if !isText {
+	if !isText || harmless[v] {
 		return false
 	}
 	word := history.GuessWord(text)
-	return word == history.WordError || word == history.WordTimeout
+	harmless[v] = word != history.WordError && word != history.WordTimeout
+	return !harmless[v]
 }
 
 // eachCell calls visit with each filled cell of a row. If the cell is an object and visit returns true, it goes on

@@ -29,7 +29,8 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 		return err
 	}
 	// If the log has commits but no begins, the statement is in a transaction already.
-	if !d.inTransaction[process.v] && (d.verbs["begin"] || !d.verbs["commit"]) && len(steps) > 1 {
+	verbs := d.m.statements.verbs
+	if !d.inTransaction[process.v] && (verbs["begin"] || !verbs["commit"]) && len(steps) > 1 {
 		control := func(f string) map[string]cell {
 			nothing := at.holding(history.Absent)
 			return map[string]cell{"f": at.holding(history.String(f)), "key": nothing, "in": nothing, "out": nothing}
@@ -70,7 +71,7 @@ func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cel
 	if outcome := d.m.outcomeWord(row.derived["outcome"].text); outcome == "fail" || outcome == "info" {
 		out.v = history.Absent
 	}
-	reads, err := d.schema.RowsRead(statement, out.v)
+	reads, err := d.m.statements.schema.RowsRead(statement, out.v)
 	if err != nil {
 		return nil, d.fail(at, "statement", "cannot read %s: %v", orNone(at.text), err)
 	}

@@ -24,20 +24,24 @@ const DefaultUnpacked = 1 << 30
 // layers.
 const maxLayers = 3
 
+// plausibleRatio bounds how many times its own size a packed file is trusted to hold.
+const plausibleRatio = 64
+
 // unpackAll unpacks gzip, bzip2 and a zip archive with one history, by their
 // magic numbers. member is the file of the archive that was read.
 func unpackAll(file, data string, o *Options) (text, member string, err error) {
 	for range maxLayers {
+		room := plausibleRatio * int64(len(data))
 		switch {
 		case strings.HasPrefix(data, "\x1f\x8b"):
-			data, err = unpack(file, "gzip", gzipSize(data), o, func() (io.Reader, error) { return gzip.NewReader(strings.NewReader(data)) })
+			data, err = unpack(file, "gzip", gzipSize(data), 0, o, func() (io.Reader, error) { return gzip.NewReader(strings.NewReader(data)) })
 		case strings.HasPrefix(data, "BZh") && len(data) > 4 && (data[4] == '1' || data[4] == '\x17'):
-			data, err = unpack(file, "bzip2", 0, o, func() (io.Reader, error) { return bzip2.NewReader(strings.NewReader(data)), nil })
+			data, err = unpack(file, "bzip2", 0, room, o, func() (io.Reader, error) { return bzip2.NewReader(strings.NewReader(data)), nil })
 		case strings.HasPrefix(data, "PK\x03\x04") || strings.HasPrefix(data, "PK\x05\x06"):
 			var f *zip.File
 			if f, err = historyOfZip(file, data); err == nil {
 				member = f.Name
-				data, err = unpack(file, "zip", 0, o, func() (io.Reader, error) { return f.Open() })
+				data, err = unpack(file, "zip", 0, room, o, func() (io.Reader, error) { return f.Open() })
 			}
 		default:
 			return data, member, nil
@@ -52,27 +56,30 @@ func unpackAll(file, data string, o *Options) (text, member string, err error) {
 // gzipSize is the size that a gzip file claims to hold, or 0 if that is implausible.
 func gzipSize(data string) int64 {
 	if n := len(data); n >= 4 {
-		if size := int64(binary.LittleEndian.Uint32([]byte(data[n-4:]))); size/64 <= int64(n) {
+		if size := int64(binary.LittleEndian.Uint32([]byte(data[n-4:]))); size/plausibleRatio <= int64(n) {
 			return size
 		}
 	}
 	return 0
 }
 
-// fixedBuffer discards what does not fit its capacity.
-type fixedBuffer struct{ text strings.Builder }
+// limitedBuffer discards what is written beyond its limit.
+type limitedBuffer struct {
+	text  strings.Builder
+	limit int64
+}
 
-func (b *fixedBuffer) Write(p []byte) (int, error) {
-	b.text.Write(p[:min(len(p), b.text.Cap()-b.text.Len())])
+func (b *limitedBuffer) Write(p []byte) (int, error) {
+	b.text.Write(p[:min(int64(len(p)), b.limit-int64(b.text.Len()))])
 	return len(p), nil
 }
 
-// unpack unpacks a file into a string of the expected size. If that is too small, it
+// unpack unpacks a file into a string of the expected size, which may grow up to room bytes. If both are too small, it
 // only measures the file, which may hold more than any memory, and starts over.
-func unpack(file, kind string, size int64, o *Options, open func() (io.Reader, error)) (string, error) {
+func unpack(file, kind string, size, room int64, o *Options, open func() (io.Reader, error)) (string, error) {
 	most := cmp.Or(max(o.MaxUnpacked, 0), DefaultUnpacked)
 	for {
-		w := &fixedBuffer{}
+		w := &limitedBuffer{limit: min(max(size, room), most+1)}
 		w.text.Grow(int(min(size, most+1)))
 		z, err := open()
 		if err == nil {

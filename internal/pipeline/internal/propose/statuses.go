@@ -213,12 +213,11 @@ func (t *table) signalOfRow(r *row) (signal, error) {
 	column := columnOf[strongest]
 	text := r.text(column)
 	role := statusRoleOf(column)
-	leaveOut := inMap(t.unusedFor(r.op, column), column)
+	leaveOut := func(column string) string { return inMap(t.unusedFor(r.op, column), column) } // it scans all rows
 	switch stated := t.statedSignal(r, strongest); {
 	case strongest == no && columnOf[yes] != "" && !r.op.is(readingVerbs):
 		return silent, fmt.Errorf("on line %v, %s says no but %s says yes. Leave out the one that means "+
-			"something else: either %s, or %s", r.line, column, columnOf[yes], leaveOut,
-			inMap(t.unusedFor(r.op, columnOf[yes]), columnOf[yes]))
+			"something else: either %s, or %s", r.line, column, columnOf[yes], leaveOut(column), leaveOut(columnOf[yes]))
 	case stated != silent:
 		return stated, nil
 	case !r.returned:
@@ -227,7 +226,7 @@ func (t *table) signalOfRow(r *row) (signal, error) {
 		return t.signalOfSilence(r), nil
 	// It may be a result of any kind, so no list of readings is sure to have the right one.
 	case strongest == unfamiliar && role != codeRole && role != errorRole && !looksLikeError(text):
-		readings := append(readingsOf(r, text, answered, no, failed, indefinite), "it is no status ("+leaveOut+")")
+		readings := append(readingsOf(r, text, answered, no, failed, indefinite), "it is no status ("+leaveOut(column)+")")
 		return silent, fmt.Errorf("it does not know what %s on line %v says about %s. Either %s", text, r.line,
 			r.op.name, strings.Join(readings, ", or "))
 	}
