@@ -1,6 +1,8 @@
 package verify
 
 import (
+	"context"
+
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
 )
@@ -41,4 +43,21 @@ func Cycle(s *spec.Subject, level string, extra func(a, b int32) bool, edges []s
 		return err
 	}
 	return checkCycle(d, s, extra, edges)
+}
+
+// QuestionsForCommitOrder checks a commit order at snapshot isolation, and counts how often that asks the level about a
+// pair of transactions.
+func QuestionsForCommitOrder(s *spec.Subject, order []int32) (r Result, questions int) {
+	f := &File{Level: "snapshot-isolation"}
+	level, _ := f.isolation()
+	d, _ := f.define()
+	c := &checker{Definition: d, file: f, subject: s}
+	e := c.newExecution(s.Transactions(context.Background(), s.View, order), level.rule, spec.Consistent)
+	levelOrders := e.levelOrders
+	e.levelOrders = func(a, b int32) bool {
+		questions++
+		return levelOrders(a, b)
+	}
+	r = e.checkCommitOrder("", order)
+	return r, questions
 }

@@ -80,7 +80,7 @@ func driftCases() map[string]preparer {
 		},
 		"transactions, explained":     explained(transactions, "strong-session-read-committed"),
 		"transactions, dry run":       dryRun(transactions),
-		"polls before an older write": pollsBeforeOlderWrite,
+		"polls before an older write": pollsBeforeOlderWrite(1000),
 		"lists, with a proof":         proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
 	}
 }
@@ -208,26 +208,27 @@ func proved(s gen.Shape) preparer {
 
 // pollsBeforeOlderWrite has a client that reads a register many times, and then writes it with an older timestamp. The
 // hints put that write before all the reads, so each of them must be shown to do without it.
-func pollsBeforeOlderWrite(ctx context.Context) (benchedCheck, error) {
-	const polls = 1000
-	file := bytes.NewBufferString(`{"pinyon":"history","version":1,"model":"register"}` + "\n")
-	add := func(process int, fields string, time, timestamp int) {
-		fmt.Fprintf(file, `{"process":%d,%s,"invoke":%d,"return":%d,"outcome":"ok","hints":{"commit_ts":%d}}`+"\n",
-			process, fields, 2*time, 2*time+1, timestamp)
-	}
-	add(0, `"f":"write","in":1`, 0, 10)
-	for i := range polls {
-		add(1, `"f":"read","out":1`, 1+i, 10)
-	}
-	add(1, `"f":"write","in":2`, 1+polls, 5)
-	return func() (*spec.Verdict, error) {
-		o := pinyon.Options{Stdin: file, Level: "monotonic-reads", Oracles: []string{"commit-order"}, Budget: time.Hour}
-		r, err := pinyon.CheckFile(ctx, "-", o)
-		if err != nil {
-			return nil, err
+func pollsBeforeOlderWrite(polls int) preparer {
+	return func(ctx context.Context) (benchedCheck, error) {
+		file := bytes.NewBufferString(`{"pinyon":"history","version":1,"model":"register"}` + "\n")
+		add := func(process int, fields string, time, timestamp int) {
+			fmt.Fprintf(file, `{"process":%d,%s,"invoke":%d,"return":%d,"outcome":"ok","hints":{"commit_ts":%d}}`+"\n",
+				process, fields, 2*time, 2*time+1, timestamp)
 		}
-		return r.Report.Verdict, nil
-	}, nil
+		add(0, `"f":"write","in":1`, 0, 10)
+		for i := range polls {
+			add(1, `"f":"read","out":1`, 1+i, 10)
+		}
+		add(1, `"f":"write","in":2`, 1+polls, 5)
+		return func() (*spec.Verdict, error) {
+			o := pinyon.Options{Stdin: file, Level: "monotonic-reads", Oracles: []string{"commit-order"}, Budget: time.Hour}
+			r, err := pinyon.CheckFile(ctx, "-", o)
+			if err != nil {
+				return nil, err
+			}
+			return r.Report.Verdict, nil
+		}, nil
+	}
 }
 
 func stockBehindReplicas(ctx context.Context) (benchedCheck, error) {
