@@ -173,17 +173,23 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	for i := range drafts {
 		draft := &drafts[i]
 		trial := AdoptOptions(draft, o)
-		if _, err := DryRun(ctx, path, trial); err != nil {
+		needsVerdict := len(drafts) > 1 || draft.MayHide != nil || draft.MayExcuse != nil
+		var kind spec.Kind
+		var err, unreadable error
+		if needsVerdict {
+			kind, err = verdictOf(ctx, path, trial)
+		}
+		if !needsVerdict || err != nil { // a verdict shows that the file can be read
+			_, unreadable = DryRun(ctx, path, trial)
+		}
+		switch {
+		case unreadable != nil:
 			// The advice in such an error is about the draft, and could mislead if the draft is wrong.
-			problem, _, _ := strings.Cut(err.Error(), "; ")
+			problem, _, _ := strings.Cut(unreadable.Error(), "; ")
 			firstErr = cmp.Or(firstErr, fmt.Errorf("its best guess fails, perhaps because it is wrong: %s", problem))
 			continue
-		}
-		if len(drafts) == 1 && draft.MayHide == nil && draft.MayExcuse == nil {
+		case !needsVerdict:
 			return *draft, nil
-		}
-		kind, err := verdictOf(ctx, path, trial)
-		switch {
 		case err != nil && len(drafts) > 1:
 			return *draft, fmt.Errorf("%w. %s", err, drafts[0].Difference(drafts[1]))
 		case err != nil:
