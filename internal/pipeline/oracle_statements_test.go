@@ -158,6 +158,13 @@ func TestACompletedWriteWithoutAHintSplitsNoPosition(t *testing.T) {
 		`0 get m - 1 "commit_ts":5`)
 }
 
+func TestARewriteHidesNoWriteInsideAPosition(t *testing.T) {
+	const first = `0 put k 1 - "commit_ts":4; 0 get k - 1 "commit_ts":5; 1 put k 2 - -; `
+	o := modelAndOracle("kv", "commit-order:idle-writes=same")
+	wantVerdict(t, o, "violation: They would fit if", first+`2 put k 2 - "commit_ts":5; 0 get k - 2 "commit_ts":7`)
+	wantVerdict(t, o, "consistent", first+`2 put k 2 - "commit_ts":6; 0 get k - 2 "commit_ts":7`)
+}
+
 func TestAWriteSplitsNoPositionOfAnotherShard(t *testing.T) {
 	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int, shard: int}", "scope: {same: shard}", "order_by: seq",
 		"ties: write_before_read", "reads: exact"))

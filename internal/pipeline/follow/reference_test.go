@@ -104,16 +104,29 @@ func TestWritesWithoutHintsAnchorNothing(t *testing.T) {
 
 // A window may lack room in the log for a pending write, although the whole history passes.
 func TestLackOfRoomInOneWindow(t *testing.T) {
-	for seed, want := range map[uint64]spec.Kind{
-		40: spec.Unknown,    // a discarded write shares its index with another
-		89: spec.Consistent, // the write is in flight, and completes without an index
+	sharedIndex := simulate(shape{"register", "max-staleness:1", 2, true}, 40, 24)
+	whole, start := writeWithoutIndex()
+	for name, c := range map[string]struct {
+		lines []string
+		want  spec.Kind
+	}{
+		"a discarded write shares its index with another":        {sharedIndex, spec.Unknown},
+		"the write is in flight, and completes without an index": {start, spec.Consistent},
+		"a read shows that this write needed an index":           {whole, spec.Violation},
 	} {
-		lines := simulate(shape{"register", "max-staleness:1", 2, true}, seed, 24)
+		lines, want := c.lines, c.want
 		s := eager(t, lines[0], Options{}, math.MaxInt)
 		if r := followAll(t, s, lines); r.Kind != want || r.Report.Err != nil {
-			t.Errorf("seed %d: %s", seed, pipeline.Explain(&r.Report))
+			t.Errorf("%s: %s", name, pipeline.Explain(&r.Report))
 		}
 	}
+}
+
+// writeWithoutIndex returns a history in which a write without an index is followed by a rewrite with a false one. In
+// its start, no read relies on the first, so the store may not have numbered it.
+func writeWithoutIndex() (whole, start []string) {
+	whole = simulate(shape{"register", "max-staleness:1", 2, true}, 89, 24)
+	return whole, whole[:39]
 }
 
 func compare(t *testing.T, lines []string, count map[string]int) {
@@ -210,7 +223,7 @@ func TestEveryModelThatForgets(t *testing.T) {
 }
 
 func TestLackOfRoomUnderAnotherDesign(t *testing.T) {
-	lines := simulate(shape{"register", "max-staleness:1", 2, true}, 89, 24)
+	_, lines := writeWithoutIndex()
 	s := eager(t, lines[0], Options{}, math.MaxInt)
 	s.limits = defaultLimits // nothing is discarded, so the other designs are still tried
 	if r := followAll(t, s, lines); r.Kind != spec.Consistent || r.Report.Err != nil {
