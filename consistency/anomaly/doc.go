@@ -33,7 +33,7 @@
 //	faults                               relating an anomaly to faults
 //	cores                                choosing the operations to show
 //	story                                what a pattern returns
-//	origins, losses, staleness, repair,  unwritten values, lost writes, stale reads; the test of causes;
+//	origins, losses, staleness, repair   unwritten values, lost writes, stale reads; the test of causes
 //	keyed                                the part of a service that bears on a violation
 //	causes, replayed                     explanations from the model's steps
 //	registers, containers, counters,     the other families of patterns, which do not import each other
