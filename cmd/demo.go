@@ -65,7 +65,7 @@ These signs in the table mark runs with other outcomes:
 	fs.Float64Var(&f.rate, "rate", 400, "send N operations per second in each run")
 	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do N runs in parallel")
 	fs.StringVar(&f.out, "out", "", "keep the results, and the runs that did not pass, in this directory")
-	return cmd
+	return needsLinux(cmd)
 }
 
 func (a *app) demo(ctx context.Context, f *demoFlags) error {

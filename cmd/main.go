@@ -65,7 +65,7 @@ func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int
 	defer stop()
 	console.Context = ctx
 	a := &app{Console: console}
-	root := a.command()
+	root := a.command(args...)
 	root.SetArgs(append([]string{}, args...)) // given nil, cobra would use os.Args
 	root.SetIn(stdin)
 	root.SetOut(stdout)

@@ -111,7 +111,7 @@ See docs/guides/finding-races.md.`,
 	verbose.NoOptDefVal = "true"
 	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
 	a.completeFlags(cmd)
-	return cmd
+	return needsLinux(cmd)
 }
 
 // validate refuses bad flags before the service is contacted.

@@ -14,8 +14,8 @@ import (
 	"pinyon/internal/lazyregexp"
 )
 
-// command builds the tree of subcommands.
-func (a *app) command() *cobra.Command {
+// command builds the tree of subcommands. If the words of a command line begin with one, it saves the time for the others.
+func (a *app) command(words ...string) *cobra.Command {
 	showVersion := false
 	root := &cobra.Command{
 		Use: "pinyon",
@@ -54,13 +54,21 @@ func (a *app) command() *cobra.Command {
 	root.SetUsageTemplate(usageTemplate)
 	root.SetFlagErrorFunc(flagError)
 	// commandGroups says where each of these appears in the help.
-	root.AddCommand(
-		a.checkCommand(), a.convertCommand(), a.verifyCommand(),
-		needsLinux(a.runCommand()), needsLinux(a.sweepCommand()), a.probeCommand(), a.reportCommand(),
-		needsLinux(a.raceCommand()), a.proxyCommand(), a.mergeCommand(), a.scheduleCommand(),
-		a.levelsCommand(), a.modelsCommand(), a.oraclesCommand(), a.storesCommand(), a.faultsCommand(),
-		needsLinux(a.demoCommand()), a.benchCommand(), a.simulateCommand(), a.storeCommand(),
-		a.completionCommand(), a.versionCommand())
+	builders := map[string]func() *cobra.Command{
+		"check": a.checkCommand, "convert": a.convertCommand, "verify": a.verifyCommand, "run": a.runCommand,
+		"sweep": a.sweepCommand, "probe": a.probeCommand, "report": a.reportCommand, "race": a.raceCommand,
+		"proxy": a.proxyCommand, "merge": a.mergeCommand, "schedule": a.scheduleCommand, "levels": a.levelsCommand,
+		"models": a.modelsCommand, "oracles": a.oraclesCommand, "stores": a.storesCommand, "faults": a.faultsCommand,
+		"demo": a.demoCommand, "bench": a.benchCommand, "simulate": a.simulateCommand, "store": a.storeCommand,
+		"completion": a.completionCommand, "version": a.versionCommand,
+	}
+	if len(words) > 0 && builders[words[0]] != nil {
+		root.AddCommand(builders[words[0]]())
+		return root
+	}
+	for _, build := range builders {
+		root.AddCommand(build())
+	}
 	root.AddCommand(target.AdapterCommands()...)
 	root.AddCommand(topics()...)
 	root.SetHelpCommand(a.helpCommand(root))

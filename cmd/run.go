@@ -58,5 +58,5 @@ To repeat an earlier run with the same flags, pass its directory as RUN.`,
 	}
 	f.Add(cmd)
 	a.completeFlags(cmd)
-	return cmd
+	return needsLinux(cmd)
 }

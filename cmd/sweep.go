@@ -107,7 +107,7 @@ func (a *app) sweepCommand() *cobra.Command {
 	fs.BoolVar(&f.KeepData, "keep-data", false, "also keep the directories of runs that pass")
 	expect = addExpectFlag(cmd)
 	a.completeFlags(cmd)
-	return cmd
+	return needsLinux(cmd)
 }
 
 // addPlacementFlags defines the flags that say where a sweep runs, and binds them to f. It returns the flag
