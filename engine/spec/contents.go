@@ -44,7 +44,7 @@ func ContentsOf(m Machine) *Contents {
 	}}
 	if t.model.family == traits.Other && t.model.step != nil {
 		contents.After = func(state, op int32) any {
-			defer t.blamePanicOn(op)
+			defer BlamePanicOn(op)
 			t.cursor.load(state)
 			t.advance(op)
 			return t.cursor.state

@@ -190,6 +190,6 @@ func (e effective) Tallies() *Tallies {
 
 // ask asks the model about one operation.
 func ask[Use any](t *machine, op int32, use func(call) Use) Use {
-	defer t.blamePanicOn(op)
+	defer BlamePanicOn(op)
 	return use(t.call(op))
 }

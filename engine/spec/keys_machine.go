@@ -112,7 +112,7 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 	model := k.model.keyed
 	access := ondemand.NewAccess(s.Table)
 	s.Step = func(values ondemand.Values, op int32) *ondemand.Step {
-		defer k.blamePanicOn(op)
+		defer BlamePanicOn(op)
 		c := k.call(op)
 		step := access.Run(values, func() bool { return model.isLegal(access, c) })
 		if access.HasChosen() && model.result != nil {
@@ -130,7 +130,7 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 		return
 	}
 	s.Why = func(values ondemand.Values, op int32) (why string) {
-		defer k.blamePanicOn(op)
+		defer BlamePanicOn(op)
 		step := access.Run(values, func() bool {
 			if model.result != nil {
 				why = "it should have returned " + govalue.Text(model.result(access, k.call(op)))
@@ -145,7 +145,7 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 // ownWhy calls the Why of a model in Go, with a state that has only the keys that the step reads.
 func (k *keyedMachine) ownWhy(values ondemand.Values, op int32) string {
 	step := k.built.Step(values, op)
-	defer k.blamePanicOn(op)
+	defer BlamePanicOn(op)
 	state := k.model.newCursor().state
 	k.model.keyed.join(state, k.built.ExistingOf(step, values))
 	return k.model.why(state, k.call(op))
@@ -198,7 +198,7 @@ func (k *keyedMachine) stepInProgram(s *ondemand.Service) {
 	}
 	program := &ondemand.Program{Table: s.Table, Ops: k.view.N, Class: k.Class}
 	program.Ask = func(q ondemand.Question) ondemand.Reply {
-		defer k.blamePanicOn(q.Op)
+		defer BlamePanicOn(q.Op)
 		reply, err := remote.OnDemand(k.ctx, stepOf(q))
 		k.panicIfGivenUp(err)
 		k.charge(k.stateMeter.workOfStep() + int64(len(q.State))/programBytesPerUnit)

@@ -170,7 +170,7 @@ func (t *machine) Step(state, op int32) (int32, bool) {
 
 // step is Step without the memo. It returns the state after op, or -1 if op is illegal.
 func (t *machine) step(state, op int32) (next int32) {
-	defer t.blamePanicOn(op)
+	defer BlamePanicOn(op)
 	t.noteStep(state, op)
 	if t.results == nil {
 		t.countStep()
@@ -252,7 +252,7 @@ func (b *branching) Steps(state, op int32) []int32 {
 
 // steps is Steps without the cache.
 func (b *branching) steps(state, op int32) []int32 {
-	defer b.blamePanicOn(op)
+	defer BlamePanicOn(op)
 	b.checkUnchanged(state) // with debug, this panics if the state was modified in place
 	b.cursor.load(state)
 	numbers := b.model.steps(b.machine, b.call(op))
@@ -276,14 +276,14 @@ type StepError struct {
 
 func (e *StepError) Error() string { return fmt.Sprintf("the model failed: %v", e.Cause) }
 
-// blamePanicOn must be deferred. It turns a panic of the model into a StepError for op.
-func (t *machine) blamePanicOn(op int32) {
+// BlamePanicOn must be deferred. It turns a panic of the model into a StepError for op.
+func BlamePanicOn(op int32) {
 	if r := recover(); r != nil {
 		panic(asStepError(op, r))
 	}
 }
 
-// blamePanicOnCurrent is blamePanicOn for a loop over operations. cur points to the loop's variable.
+// blamePanicOnCurrent is BlamePanicOn for a loop over operations. cur points to the loop's variable.
 func (t *machine) blamePanicOnCurrent(cur *int32) {
 	if r := recover(); r != nil {
 		panic(asStepError(*cur, r))

@@ -33,3 +33,6 @@ func (t *machine) perform(order []int32, stop func() bool) int {
 	}
 	return len(order)
 }
+
+// StepOnce is Step for a step that will hardly be taken again, and so is not worth caching.
+func (t replaying) StepOnce(state, op int32) (next int32, ok bool) { return trying(t).Try(state, op) }

@@ -46,7 +46,7 @@ func NamesAnomalies(m Machine) bool {
 
 // Why implements Explainer.
 func (t *machine) Why(state, op int32) string {
-	defer t.blamePanicOn(op)
+	defer BlamePanicOn(op)
 	s, c := t.load(state), t.call(op)
 	if t.model.remote.Step != nil {
 		_, why := t.askRemote(c)

@@ -63,6 +63,9 @@ type memory struct {
 	brokenRule func() *spec.Proof
 	// sparseRules are the Rules as the isolation checker takes them, once they are known.
 	sparseRules *order.Rules
+	// atOnce is the trial that TestKeysAtOnce has passed, and shares has the order of each key in it, by the key's code.
+	atOnce *trial
+	shares algo.Lists
 
 	mu     sync.Mutex
 	trials map[trialID]*trial // the latest for each subhistory

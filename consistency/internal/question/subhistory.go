@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Subhistory is some operations of a Question, usually one key or all. It numbers them from 0. It is not safe for
@@ -62,6 +63,40 @@ func (s *Subhistory) Positions(ops []int32) (positions []int32, ok bool) {
 // TestOrder returns nil if an order of s meets the clauses, apart from the conditions. Call it within b.Run.
 func (s *Subhistory) TestOrder(b budget.Budget, ops []int32) error {
 	return s.newTrial(evidence{order: slices.Clone(ops)}).run(b, s, isNoCondition)
+}
+
+// TestKeysAtOnce is TestOrder for several keys. find returns one order of all their operations, with positions in the
+// View. It is called only if q asks just for a linearization of each key, since each key's share of an order that meets
+// the clauses then meets them too. The result has the share of each of the Keys. It is nil if the test fails.
+func (q *Question) TestKeysAtOnce(b budget.Budget, find func() []int32) [][]int32 {
+	var ops []int32
+	if q.Split && q.Level.IsLinearizable(q.View) && q.Level.Validity.Over == nil && len(q.Oracles) == 0 && !q.Debug && AllowsPlainSearch() {
+		ops = find()
+	}
+	if len(ops) == 0 {
+		return nil
+	}
+	shares := algo.Group(len(q.View.KeyName), ops, func(op int32) int32 { return q.View.Key[op] })
+	all := q.Subhistory(q.All())
+	if len(ops) < q.View.N {
+		all.ops = algo.Filter(all.ops, func(op int32) bool { return len(shares.Of(q.View.Key[op])) > 0 })
+	}
+	t := &trial{}
+	t.order, _ = all.Positions(ops)
+	if t.run(b, all, func(*clause) bool { return true }) != nil {
+		return nil
+	}
+	q.atOnce = t
+	q.shares = algo.Lists{All: slices.Clone(shares.All), From: shares.From}
+	return algo.Map(q.Keys(), func(key Key) []int32 { return q.shareOf(&shares, key.Ops) })
+}
+
+// shareOf returns the list for the key of ops, from lists by the code of a key. It may be empty.
+func (q *Question) shareOf(shares *algo.Lists, ops []int32) []int32 {
+	if len(ops) == 0 || shares.All == nil {
+		return nil
+	}
+	return slices.Clip(shares.Of(q.View.Key[ops[0]]))
 }
 
 // OrdersSuffice reports whether every clause that TestOrder leaves out is known to hold. Otherwise orders that pass

@@ -90,6 +90,9 @@ func (s *Subhistory) trialOf(o *plan.Outcome, p *spec.Part) (*trial, error) {
 	if !q.Level.HasSingleOrder() && !isSequential {
 		offered = p.Arbitration
 	}
+	if share := q.shareOf(&q.shares, s.ops); len(share) > 0 && len(share) == len(s.ops) && !o.Commits && slices.Equal(share, offered) {
+		return q.atOnce, nil
+	}
 	q.mu.Lock()
 	t := q.trials[s.trialID()]
 	q.mu.Unlock()

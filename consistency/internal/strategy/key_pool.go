@@ -24,10 +24,6 @@ type keyPool struct {
 	checker *checker
 	keys    []keyCheck
 	parts   []spec.Part // by key: the verdict
-	// earlierPass returns a known pass of a key, or nil. It is asked before each turn of the key, and may be nil.
-	earlierPass func(key int) *spec.Part
-	// passes, unless it is nil, gets the pass of each key at the end of the round in which it was found.
-	passes []*spec.Part
 	// needsOneViolation says that any key's violation answers the question, so no paused key is resumed after one.
 	needsOneViolation bool
 	hasViolation      bool
@@ -43,27 +39,27 @@ type keyCheck struct {
 	lastWork int64 // of its latest turn
 }
 
-func (c *checker) newKeyPool() *keyPool {
-	tasks := c.tasks()
-	p := &keyPool{checker: c, keys: make([]keyCheck, len(tasks)), parts: make([]spec.Part, len(tasks))}
-	for i, t := range tasks {
-		p.keys[i].task = t
+// decideKeys returns a verdict for each key. It searches only the keys for which no order is known. If some keys end in
+// an error, it returns that of the first.
+func (c *checker) decideKeys(needsOneViolation bool) ([]spec.Part, error) {
+	keys := c.question.Keys()
+	p := &keyPool{checker: c, keys: make([]keyCheck, len(keys)), parts: make([]spec.Part, len(keys)), needsOneViolation: needsOneViolation}
+	c.progress.parts.Store(int64(len(keys))) // for reports while the check runs
+	orders := c.passShortKeys()
+	together := []spec.Attempt{{Decider: "short-keys", Kind: spec.Consistent}}
+	var open []int
+	for i, key := range keys {
+		p.keys[i].task = task{key: key.Name, keep: key.Ops}
+		if orders != nil && len(orders[i]) > 0 {
+			p.parts[i] = spec.Part{Key: key.Name, Kind: spec.Consistent, Ops: len(key.Ops), Engine: "search", Plan: together, Witness: orders[i]}
+			c.progress.done.Add(1)
+		} else {
+			open = append(open, i)
+		}
 	}
-	return p
-}
-
-// decide returns a verdict for each key. If some keys end in an error, it returns that of the first.
-func (p *keyPool) decide() ([]spec.Part, error) {
-	c := p.checker
-	workers := max(1, min(c.opts.Workers, len(p.keys)))
-	// progress counts the keys, and those that are done, for reports while the check runs.
-	c.progress.parts.Store(int64(len(p.keys)))
-	all := make([]int, len(p.keys))
-	for i := range all {
-		all[i] = i
-	}
-	sharesMemory := workers > 1 || len(all) > 1 && c.budget.TakesTurns() // paused keys keep their memory
-	p.inRounds(all, workers)
+	workers := max(1, min(c.opts.Workers, len(keys)))
+	sharesMemory := workers > 1 || len(open) > 1 && c.budget.TakesTurns() // paused keys keep their memory
+	p.inRounds(open, workers)
 	skip := false
 	for i := range p.keys {
 		key := &p.keys[i]
@@ -120,8 +116,8 @@ func (p *keyPool) inRounds(open []int, workers int) {
 			open = open[:last+1]
 		}
 		for _, i := range open {
-			if p.passes != nil && p.keys[i].hasEnded && p.parts[i].Kind == spec.Consistent {
-				p.passes[i] = new(p.parts[i])
+			if passes := p.checker.keyPasses; passes != nil && p.keys[i].hasEnded && p.parts[i].Kind == spec.Consistent {
+				passes[i] = new(p.parts[i])
 			}
 			p.hasViolation = p.hasViolation || p.parts[i].Kind == spec.Violation
 		}
@@ -139,12 +135,9 @@ func (p *keyPool) inRounds(open []int, workers int) {
 	}
 }
 
-// takeEarlierPass reports whether key i has an earlier pass, and if so ends its check with that.
+// takeEarlierPass is asked before each turn of key i. If that has an earlier pass, it ends its check with it.
 func (p *keyPool) takeEarlierPass(i int) bool {
-	if p.earlierPass == nil {
-		return false
-	}
-	pass := p.earlierPass(i)
+	pass := p.checker.earlierPass(i)
 	if pass != nil {
 		if p.keys[i].search == nil { // otherwise it counts as done when it is cancelled
 			p.checker.progress.done.Add(1)

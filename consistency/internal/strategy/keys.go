@@ -22,18 +22,7 @@ func (c *checker) decidesKeysApart() bool { return c.oneOrder() && c.split && !c
 // byKeys is the strategy "keys".
 func (c *checker) byKeys() (plan.Outcome, error) {
 	parts, err := c.decideKeys(c.isVariant && c.opts.FailFast)
-	return splitOutcome(parts), err
-}
-
-// decideKeys returns a verdict for each key. It searches only the keys for which no order is known.
-func (c *checker) decideKeys(needsOneViolation bool) ([]spec.Part, error) {
-	pool := c.newKeyPool()
-	pool.needsOneViolation = needsOneViolation
-	if c.keyPasses != nil || c.opts.Stricter != nil {
-		pool.earlierPass = c.earlierPass
-		pool.passes = c.keyPasses
-	}
-	return pool.decide()
+	return plan.Outcome{Part: spec.Part{Kind: question.WorstVerdict(parts)}, Keys: parts}, err
 }
 
 // earlierPass returns a pass of task i from another of the levels that take turns, or from Options.Stricter. It returns
@@ -57,9 +46,4 @@ func (c *checker) earlierPass(i int) *spec.Part {
 		return nil
 	}
 	return part
-}
-
-// splitOutcome returns the outcome of a history that was split into keys with these verdicts.
-func splitOutcome(parts []spec.Part) plan.Outcome {
-	return plan.Outcome{Part: spec.Part{Kind: question.WorstVerdict(parts)}, Keys: parts}
 }

@@ -121,7 +121,7 @@ func (c *checker) byKeysAlongHints() (plan.Outcome, error) {
 	along.opts.Mute = true // a violation of this order means nothing
 	along.opts.FailFast = true
 	along.budget = c.budget.Share(statesAlongHints + statesAlongHintsPerOp*int64(c.view.N))
-	parts, err := along.newKeyPool().decide()
+	parts, err := along.decideKeys(false)
 	if err != nil || question.WorstVerdict(parts) != spec.Consistent {
 		return plan.CannotTell(""), err
 	}

@@ -436,3 +436,17 @@
   new: 'if false && !isSame {'
   test: TestAnotherWriteDoesNotHideTheOwnFutureInASet
   package: internal/pipeline/positions
+
+- rule: Keys that are tested at once pass only if their one order meets the clauses.
+  file: subhistory.go
+  old: 'if t.run(b, all, func(*clause) bool { return true }) != nil {'
+  new: 'if false {'
+  test: TestKeysPassAtOnceOnlyByAnOrderThatHolds
+  package: consistency/internal/strategy
+
+- rule: A key whose witness is not the one that was tested with the other keys is tested again.
+  file: trial.go
+  old: '&& slices.Equal(share, offered) {'
+  new: '{'
+  test: TestKeysPassAtOnceOnlyByAnOrderThatHolds
+  package: consistency/internal/strategy
