@@ -10,7 +10,6 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/consistency"
-	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 )
 
@@ -19,13 +18,12 @@ import (
 type checkFlags struct {
 	readFlags
 	check.Options
-	maxStale      []string
-	split, engine *cli.Choice
-	expect, color *cli.Choice
-	key           string
-	budget        time.Duration
-	maxMemory     string
-	dryRun        bool
+	maxStale  []string
+	split     string
+	key       string
+	budget    time.Duration
+	maxMemory string
+	dryRun    bool
 }
 
 // verdictFlags are the flags of check that are about the search or its verdict, of which a dry run has neither.
@@ -113,10 +111,10 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&o.Staleness, "staleness", false, cli.StalenessHelp)
 	fs.StringArrayVar(&o.Require, "require", nil, cli.RequireHelp)
 	fs.StringArrayVar(&o.Allow, "allow", nil, cli.AllowHelp)
-	f.split = cli.AddChoice(fs, "split", "auto",
+	cli.AddChoice(fs, &f.split, "split", "auto",
 		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this key")
-	f.engine = cli.AddChoice(fs, "engine", "auto",
+	cli.AddChoice(fs, &o.Engine, "engine", "auto",
 		"checking algorithm (search skips the fast paths; "+
 			"wing-gong is the baseline search, which knows nothing about the model; brute tries every order)",
 		"auto", "search", "wing-gong", "brute")
@@ -126,7 +124,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
 	fs.IntVar(&o.Workers, "workers", 0, "check N keys in parallel (default: one per CPU)")
 	fs.BoolVar(&o.FailFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
-	f.expect = cli.AddChoice(fs, "expect", "",
+	cli.AddChoice(fs, (*string)(&f.Expect), "expect", "",
 		"exit with 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")
 	fs.StringVar(&f.HTML, "html", "",
 		"write an HTML report to FILE; with several histories, FILE is a directory for their reports and an index")
@@ -138,7 +136,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.BoolVarP(&f.Verbose, "verbose", "v", false,
 		"also show counts, assumptions, the result for every key, and the algorithms that were tried")
 	fs.BoolVarP(&f.Quiet, "quiet", "q", false, "print only warnings, and one line for each file that does not pass")
-	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
+	cli.AddChoice(fs, &f.Color, "color", "auto", "when to color the output", "auto", "always", "never")
 	fs.StringVar(&f.Proof, "proof", "", "write a proof of the verdict to FILE, for pinyon verify")
 	fs.StringVar(&f.Counterexample, "counterexample", "",
 		"write a small counterexample for the first violation to FILE, as a history that can be checked")
@@ -176,14 +174,11 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 	if o.MaxMemory, err = parseMaxMemory(f.maxMemory); err != nil {
 		return err
 	}
-	o.Engine = f.engine.Value
-	o.NoSplit = f.split.Value == "never"
+	o.NoSplit = f.split == "never"
 	o.Budget = cli.TimeLimit(f.budget)
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStale); err != nil {
 		return err
 	}
 	o.Definitions, err = o.Resolve(nil) // once for all files
-	f.Options.Expect = report.Outcome(f.expect.Value)
-	f.Options.Color = f.color.Value
 	return err
 }

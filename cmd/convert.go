@@ -15,7 +15,7 @@ import (
 
 func (a *app) convertCommand() *cobra.Command {
 	f := &readFlags{}
-	out, to := "", &cli.Choice{}
+	var out, to string
 	cmd := &cobra.Command{
 		Use:   "convert FILE",
 		Short: "Convert a history to Pinyon's format or to Jepsen EDN",
@@ -38,13 +38,13 @@ The output replaces only an earlier output of this command. If its name ends in
 			if err := cli.CheckOutputs(files, output.File{Flag: "--out", Path: out, Kind: output.Converted}); err != nil {
 				return err
 			}
-			return a.convert(cmd.Context(), f, f.histories(files)[0], to.Value, out)
+			return a.convert(cmd.Context(), f, f.histories(files)[0], to, out)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
 	cmd.Flags().SortFlags = false
 	cmd.Flags().StringVarP(&out, "out", "o", "", "write to FILE (default: standard output)")
-	to = cli.AddChoice(cmd.Flags(), "to", "native", "output format", "native", "edn")
+	cli.AddChoice(cmd.Flags(), &to, "to", "native", "output format", "native", "edn")
 	f.add(cmd)
 	a.completeFlags(cmd)
 	return cmd

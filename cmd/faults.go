@@ -26,7 +26,7 @@ func (a *app) faultsCommand() *cobra.Command {
 	var store target.Selection
 	var nodes int
 	var asJSON bool
-	var network *cli.Choice
+	var network string
 	cmd := &cobra.Command{
 		Use:   "faults",
 		Short: "List all faults, or those that a store supports",
@@ -42,7 +42,7 @@ func (a *app) faultsCommand() *cobra.Command {
 			if cli.Given(cmd).Without("json").Flags() == "" {
 				return a.printFaults(allFaults(), asJSON)
 			}
-			support, err := a.faultsOfStore(cmd.Context(), store, nodes, network.Value)
+			support, err := a.faultsOfStore(cmd.Context(), store, nodes, network)
 			if err != nil {
 				return err
 			}
@@ -59,7 +59,7 @@ func (a *app) faultsCommand() *cobra.Command {
 	fs.StringVar(&store.Workload, "workload", "",
 		"assume this workload (default: the first that the store lists)")
 	fs.IntVar(&nodes, "nodes", 0, "assume N nodes (default: 3, or the store's choice)")
-	network = run.AddNetworkFlag(fs)
+	run.AddNetworkFlag(fs, &network)
 	fs.BoolVar(&asJSON, "json", false, "print the list as JSON")
 	a.completeFlags(cmd)
 	return cmd

@@ -23,16 +23,13 @@ import (
 // readFlags holds the flags for reading a history; add has the help text of each. Where a flag is left empty,
 // the setting comes from the history's header, or else from the defaults of its format, or else from the model.
 type readFlags struct {
-	init           string
-	model          modelFlag
-	modelCommand   string
-	answers        []string
-	together       bool // all files are parts of one history
-	keyed, numeric *cli.Choice
-	nilRead, ties  *cli.Choice
-	order, failCas *cli.Choice
-	sessions       *cli.Choice
-	clockError     string
+	init         string
+	model        modelFlag
+	modelCommand string
+	answers      []string
+	together     bool // all files are parts of one history
+	numeric      string
+	clockError   string
 
 	options pinyon.Options // has the other flags, and parse completes it from those above
 }
@@ -51,33 +48,33 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	cli.AddJoined(fs, &f.options.Map, "map",
 		"say which columns of a table hold what; in most formats, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
-	f.keyed = cli.AddChoice(fs, "keyed", "auto",
+	cli.AddChoice(fs, &f.options.Keyed, "keyed", "auto",
 		"whether the values in an imported history are [key value] pairs, or have their key in the field key",
 		"auto", "yes", "no", "field")
 	fs.StringVar(&f.init, "init", "",
 		"the initial value of each object as JSON, or @FILE to read that from a file, or unknown "+
 			"(default: from the header, the format or the model)")
-	f.nilRead = cli.AddChoice(fs, "nil-read", "",
+	cli.AddChoice(fs, &f.options.NilRead, "nil-read", "",
 		"what a read of null means (unknown if its result was not recorded, absent if there was no value)",
 		"unknown", "absent")
 	fs.StringArrayVar(&f.answers, "answer", nil,
 		"say what results mean, as in 'try-lock:0=ok,*=refused'; "+
 			"a meaning is ok, refused, ignored, duplicate, fail, info, number, old, value, "+
 			"a part such as .0, or JSON such as null")
-	f.ties = cli.AddChoice(fs, "ties", "",
+	cli.AddChoice(fs, &f.options.Ties, "ties", "",
 		"how to order a return and a call that have the same timestamp (precede puts the return first)",
 		"concurrent", "precede")
-	f.order = cli.AddChoice(fs, "order", "", "what gives the order of events (time is their timestamps; "+
+	cli.AddChoice(fs, &f.options.Order, "order", "", "what gives the order of events (time is their timestamps; "+
 		"file is the order of the lines, which the native format refuses)", "file", "time")
-	f.failCas = cli.AddChoice(fs, "fail-cas", "",
+	cli.AddChoice(fs, &f.options.FailCas, "fail-cas", "",
 		"how to treat a failed compare-and-set (drop ignores it, observe checks that the value really differed)",
 		"drop", "observe")
-	f.numeric = cli.AddChoice(fs, "numeric", "exact",
+	cli.AddChoice(fs, &f.numeric, "numeric", "exact",
 		"how to compare numbers such as 1 and 1.0 (exact tells them apart, equal does not)", "exact", "equal")
 	fs.StringVar(&f.clockError, "clock-error", "",
 		"assume that two clocks differ, or one steps back, by at most this much, such as 5ms")
 	cli.AddPendingExpires(fs, &f.options.PendingExpires, "the header")
-	f.sessions = cli.AddChoice(fs, "sessions", "",
+	cli.AddChoice(fs, &f.options.Sessions, "sessions", "",
 		"whose calls form a session (with process, the default, a timeout ends the session; "+
 			"with client, the session goes on)",
 		"client", "process")
@@ -131,15 +128,9 @@ func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) 
 	o.Stdin = cmd.InOrStdin()
 	o.InitUnknown = f.init == "unknown"
 	o.Answers = strings.Join(f.answers, ",")
-	o.Keyed = f.keyed.Value
-	o.Order = f.order.Value
-	o.NilRead = f.nilRead.Value
-	o.FailCas = f.failCas.Value
-	o.Ties = f.ties.Value
-	o.Sessions = f.sessions.Value
 	// The default "exact" is not passed on, because "pinyon verify" would let it override the proof's own setting.
-	if f.numeric.Value == "equal" {
-		o.Numeric = f.numeric.Value
+	if f.numeric == "equal" {
+		o.Numeric = f.numeric
 	}
 	if cmd.Flags().Changed("init") && !o.InitUnknown {
 		if o.Init, err = readInitial(f.init); err != nil {

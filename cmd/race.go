@@ -35,7 +35,7 @@ type raceFlags struct {
 	html, junit    string
 	json           bool
 	verbosity      verbosity
-	color          *cli.Choice
+	color          string
 }
 
 // verbosity counts how often -v is given. Unlike pflag's own counter, it also takes --verbose=true.
@@ -109,7 +109,7 @@ See docs/guides/finding-races.md.`,
 	verbose := fs.VarPF(&f.verbosity, "verbose", "v",
 		"also list the fields that were ignored as noise, and every pair; with -vv, also every request")
 	verbose.NoOptDefVal = "true"
-	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
+	cli.AddChoice(fs, &f.color, "color", "auto", "when to color the output", "auto", "always", "never")
 	a.completeFlags(cmd)
 	return needsLinux(cmd)
 }
@@ -222,7 +222,7 @@ func (a *app) writeRaces(ctx context.Context, f *raceFlags, result *report.Races
 	if f.json {
 		err = result.WriteJSON(a.Stdout)
 	} else {
-		options := cli.TextOptions(f.color.Value, a.Stdout)
+		options := cli.TextOptions(f.color, a.Stdout)
 		options.Verbose = f.verbosity > 0
 		err = result.WriteText(a.Stdout, options)
 	}

@@ -25,7 +25,7 @@ import (
 // reportFlags are those of `pinyon report`.
 type reportFlags struct {
 	checkFlags
-	as *cli.Choice
+	as string
 }
 
 func (a *app) reportCommand() *cobra.Command {
@@ -63,15 +63,15 @@ missing are written too.`,
 				if err := onlySweeps(cmd, dirs); err != nil {
 					return err
 				}
-				return sweep.Report(cmd.Context(), a.Console, f.Options, f.as.Value, dirs)
+				return sweep.Report(cmd.Context(), a.Console, f.Options, f.as, dirs)
 			}
-			if f.as.Value == "html" && len(dirs) > 1 {
+			if f.as == "html" && len(dirs) > 1 {
 				return cli.Usagef("--as html takes one run; for several, use pinyon check DIR... --html reports")
 			}
 			return a.report(cmd.Context(), f, dirs)
 		},
 	}
-	f.as = cli.AddChoice(cmd.Flags(), "as", "text", "output format", "text", "json", "junit", "html")
+	cli.AddChoice(cmd.Flags(), &f.as, "as", "text", "output format", "text", "json", "junit", "html")
 	f.add(cmd)
 	for _, other := range ofCheck {
 		_ = cmd.Flags().MarkHidden(other)
@@ -124,7 +124,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 		switch {
 		case in.Err != nil:
 			a.Exit(in.Err)
-		case f.as.Value == "text":
+		case f.as == "text":
 			if err := a.tellRun(dir, in.Run, i > 0); err != nil {
 				return err
 			}
@@ -135,7 +135,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	}
 	check.AnnotateGitHub(a.Console, ins, f.ExitCode)
 	var err error
-	switch f.as.Value {
+	switch f.as {
 	case "json":
 		err = report.JSON(a.Stdout, ins)
 	case "html":

@@ -108,7 +108,7 @@ func addScheduleStoreFlags(fs *pflag.FlagSet) {
 	fs.String("workload", "", "the store's workload, as for pinyon run")
 	fs.String("model", "", "the model, as for pinyon run")
 	fs.String("model-command", "", cli.ModelCommandHelp)
-	run.AddNetworkFlag(fs)
+	run.AddNetworkFlag(fs, new(string))
 }
 
 // printScheduleOfRun prints the schedule that "pinyon run" would use with the flags of cmd. faults is empty, or holds

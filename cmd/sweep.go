@@ -45,7 +45,6 @@ is submitted again. Ctrl-C cancels the job, and the same command resumes it.`
 
 func (a *app) sweepCommand() *cobra.Command {
 	f := &sweep.Options{}
-	var on, network, expect *cli.Choice
 	cmd := &cobra.Command{
 		Use:   "sweep",
 		Short: "Run many combinations of stores, faults and seeds",
@@ -68,9 +67,6 @@ func (a *app) sweepCommand() *cobra.Command {
 			if cmd.Flags().Changed("seeds") && f.Seeds == "" { // as from an unset shell variable
 				return cli.Usagef(`--seeds "": expected FROM-TO, such as 1-10`)
 			}
-			f.On = on.Value
-			f.Network = network.Value
-			f.Expect = report.Outcome(expect.Value)
 			if f.On != "" { // a scheduler will run the shards
 				f.TaskArgs = taskArguments(cmd)
 			}
@@ -93,7 +89,7 @@ func (a *app) sweepCommand() *cobra.Command {
 			"+ combines profiles in one run, as in halves,kill+pause")
 	f.Rate = 500
 	f.Duration = 4 * time.Second
-	network = f.SharedFlags.Add(fs)
+	f.SharedFlags.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "the range of seeds to try (default: 1-10, or 1-300 with swarm)")
 	fs.DurationVar(&f.TimeLimit, "time-limit", 0,
@@ -102,21 +98,20 @@ func (a *app) sweepCommand() *cobra.Command {
 	fs.BoolVar(&f.Shrink, "shrink", false,
 		"find fewer faults that reproduce a violation: once for each store and profile, or with swarm for each finding")
 	fs.IntVar(&f.Parallel, "parallel", runtime.GOMAXPROCS(0), "do N runs in parallel")
-	on = addPlacementFlags(fs, &f.Placement)
+	addPlacementFlags(fs, &f.Placement)
 	fs.StringVar(&f.Out, "out", "sweep", "write the results to this directory")
 	fs.BoolVar(&f.KeepData, "keep-data", false, "also keep the directories of runs that pass")
-	expect = addExpectFlag(cmd)
+	addExpectFlag(cmd, &f.Expect)
 	a.completeFlags(cmd)
 	return needsLinux(cmd)
 }
 
-// addPlacementFlags defines the flags that say where a sweep runs, and binds them to f. It returns the flag
-// --on, whose value the caller must copy to f.On after parsing.
-func addPlacementFlags(fs *pflag.FlagSet, f *sweep.Placement) (on *cli.Choice) {
+// addPlacementFlags defines the flags that say where a sweep runs, and binds them to f.
+func addPlacementFlags(fs *pflag.FlagSet, f *sweep.Placement) {
 	fs.StringVar(&f.Shard, "shard", "",
 		"do only every N-th run, starting with the I-th; auto takes the shard from Slurm, "+
 			"Kubernetes or GitLab, and writes to OUT/shard-I-of-N")
-	on = cli.AddChoice(fs, "on", "",
+	cli.AddChoice(fs, &f.On, "on", "",
 		"run the shards on a scheduler (slurm submits a job array, kubernetes prints the manifest of a Job)",
 		"slurm", "kubernetes")
 	fs.IntVar(&f.Shards, "shards", 0, "split the sweep into N shards, for --on and --shard auto")
@@ -126,7 +121,6 @@ func addPlacementFlags(fs *pflag.FlagSet, f *sweep.Placement) (on *cli.Choice) {
 	fs.StringVar(&f.Image, "image", "", "container image for Kubernetes, with pinyon on its PATH")
 	fs.StringVar(&f.Volume, "volume", "pinyon-sweeps",
 		"the ReadWriteMany PersistentVolumeClaim that holds OUT on Kubernetes")
-	return on
 }
 
 // taskFlagOrder lists the flags that come first among a task's arguments. The name of a Kubernetes Job is a hash of
@@ -160,14 +154,14 @@ func taskArguments(cmd *cobra.Command) []string {
 }
 
 // addExpectFlag defines --expect for sweep and merge.
-func addExpectFlag(cmd *cobra.Command) *cli.Choice {
-	return cli.AddChoice(cmd.Flags(), "expect", "",
+func addExpectFlag(cmd *cobra.Command, expect *report.Outcome) {
+	cli.AddChoice(cmd.Flags(), (*string)(expect), "expect", "",
 		"exit with 0 only if the whole sweep has this verdict", "consistent", "violation",
 		"unknown", "vacuous")
 }
 
 func (a *app) mergeCommand() *cobra.Command {
-	var expect *cli.Choice
+	var expect report.Outcome
 	cmd := &cobra.Command{
 		Use:   "merge SWEEP...",
 		Short: "Merge the results of several sweeps or shards",
@@ -176,9 +170,9 @@ func (a *app) mergeCommand() *cobra.Command {
   pinyon report sweeps/1 sweeps/2 --as html > sweep.html   # the same as an HTML report`,
 		Args: args(cobra.MinimumNArgs(1), "at least one sweep directory"),
 		RunE: func(_ *cobra.Command, dirs []string) error {
-			return sweep.Merge(a.Console, dirs, report.Outcome(expect.Value))
+			return sweep.Merge(a.Console, dirs, expect)
 		},
 	}
-	expect = addExpectFlag(cmd)
+	addExpectFlag(cmd, &expect)
 	return cmd
 }

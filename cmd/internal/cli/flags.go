@@ -25,18 +25,17 @@ import (
 
 // Choice is a flag that takes one of a few words. It implements pflag.Value.
 type Choice struct {
-	Value string   // the word that was given, or the default
+	value *string  // the word that was given, or the default
 	Words []string // the words that are allowed
 }
 
 // AddChoice defines a Choice flag. Its help is usage, followed by the allowed words.
-func AddChoice(fs *pflag.FlagSet, name, defaultValue, usage string, words ...string) *Choice {
-	c := &Choice{Value: defaultValue, Words: words}
-	fs.Var(c, name, usage+": "+strings.Join(words, ", "))
-	return c
+func AddChoice(fs *pflag.FlagSet, value *string, name, defaultValue, usage string, words ...string) {
+	*value = defaultValue
+	fs.Var(&Choice{value: value, Words: words}, name, usage+": "+strings.Join(words, ", "))
 }
 
-func (c *Choice) String() string { return c.Value }
+func (c *Choice) String() string { return *c.value }
 
 // Type is required by pflag.Value. It is empty, because the help has its own table of placeholders.
 func (c *Choice) Type() string { return "" }
@@ -44,7 +43,7 @@ func (c *Choice) Type() string { return "" }
 // Set accepts one of the allowed words, and otherwise suggests the closest.
 func (c *Choice) Set(word string) error {
 	if slices.Contains(c.Words, word) {
-		c.Value = word
+		*c.value = word
 		return nil
 	}
 	text := "expected " + strings.Join(c.Words, ", ")

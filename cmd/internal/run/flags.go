@@ -37,7 +37,7 @@ type Flags struct {
 	schedule, out, maxHistory string
 	staleness, shrink         bool
 	json, verbose, keepData   bool
-	expect, network           *cli.Choice
+	expect                    string
 
 	givenFlags  []string                // the flags that were set, each NAME=VALUE, for run.yaml
 	typedFlags  []string                // those of givenFlags that were on the command line
@@ -67,7 +67,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 	f.Nodes = DefaultNodes
 	f.Duration = 8 * time.Second
 	f.Timeout = time.Second
-	f.network = f.SharedFlags.Add(fs)
+	f.SharedFlags.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
 	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")
 	fs.IntVar(&f.values, "values", 0, "write only N distinct values (default: every write has a unique value)")
@@ -90,7 +90,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 	fs.BoolVar(&f.keepData, "keep-data", false, "keep the nodes' data directories even if the run passes")
 	fs.BoolVar(&f.json, "json", false, "print the verdict as one JSON document, and everything else to standard error")
 	fs.BoolVarP(&f.verbose, "verbose", "v", false, "show each setting of the run, and where its value came from")
-	f.expect = cli.AddChoice(fs, "expect", "",
+	cli.AddChoice(fs, &f.expect, "expect", "",
 		"exit with 0 only if the run has this verdict", "consistent", "violation", "unknown",
 		"vacuous")
 }
@@ -157,7 +157,7 @@ func (f *Flags) config() (c harness.Config, err error) {
 		return c, err
 	}
 	// This also refuses a --network that does not suit the store or this machine.
-	c.PrivateNetwork, err = UsesPrivateNetwork(f.network.Value, f.Selection)
+	c.PrivateNetwork, err = UsesPrivateNetwork(f.Network, f.Selection)
 	if err != nil {
 		return c, err
 	}

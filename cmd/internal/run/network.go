@@ -12,8 +12,8 @@ import (
 )
 
 // AddNetworkFlag defines --network. Its value is "" unless the user gives it.
-func AddNetworkFlag(fs *pflag.FlagSet) *cli.Choice {
-	return cli.AddChoice(fs, "network", "",
+func AddNetworkFlag(fs *pflag.FlagSet, network *string) {
+	cli.AddChoice(fs, network, "network", "",
 		"the kind of network between the nodes (by default TCP proxies, or with --cluster a private network)",
 		"proxies", "private")
 }

@@ -70,7 +70,7 @@ func recordRepeatedly(
 		worst = cli.Worse(worst, cli.ExitUnknown)
 	}
 	console.Print("%s\n", harness.TallyOf(results))
-	if worst == cli.ExitConsistent || f.expect.Value == "violation" && metOnce && worst != cli.ExitFailure {
+	if worst == cli.ExitConsistent || f.expect == "violation" && metOnce && worst != cli.ExitFailure {
 		return nil
 	}
 	return &cli.Status{Code: worst}

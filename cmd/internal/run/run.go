@@ -257,7 +257,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	if style.HasPage {
 		console.PrintLine("report      %s", page)
 	}
-	code := result.Status(report.Outcome(f.expect.Value))
+	code := result.Status(report.Outcome(f.expect))
 	check.AnnotateGitHub(console, []report.Input{result}, func(*report.Input) int { return code })
 	return code, nil
 }

@@ -23,6 +23,7 @@ type SharedFlags struct {
 	Rate                 float64 // operations per second; 0: no limit
 	Mix                  string  // the relative frequencies of the operations, such as "get=50,put=50"
 	MovingClients        *bool   // nil unless the flag is given
+	Network              string  // "proxies", "private", or "" for the store's default
 	StrictFsync          bool    // a power failure loses file names whose directory was not synced
 	AllowCrashes         bool    // a node that exits by itself does not fail its run
 
@@ -42,9 +43,9 @@ type SharedFlags struct {
 	Online                bool          // check during the run, and end it at the first violation
 }
 
-// Add defines the flags on fs, and returns the flag --network. The commands have different defaults for the nodes, the
-// duration, the rate and the timeout, so the default of each of those flags is the value that its field has already.
-func (f *SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
+// Add defines the flags on fs. The commands have different defaults for the nodes, the duration, the rate and the
+// timeout, so the default of each of those flags is the value that its field has already.
+func (f *SharedFlags) Add(fs *pflag.FlagSet) {
 	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
 	fs.StringVar(&f.Bug, "bug", "", "turn on this bug in an example store (pinyon stores NAME lists its bugs)")
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store; repeatable")
@@ -73,7 +74,7 @@ func (f *SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.Lookup("timeout").DefValue = "0s"
 	fs.StringVar(&f.Mix, "mix", "", "relative frequency of operations, such as get=50,put=50")
 
-	network = AddNetworkFlag(fs)
+	AddNetworkFlag(fs, &f.Network)
 	fs.BoolVar(&f.StrictFsync, "strict-fsync", false,
 		"in a power failure, keep only what POSIX promises (default: what ext4 keeps)")
 	fs.BoolVar(&f.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
@@ -100,7 +101,6 @@ func (f *SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.BoolVar(&f.Online, "online", false,
 		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
 	fs.DurationVar(&f.Budget, "budget", time.Minute, "time limit for the check of a run")
-	return network
 }
 
 // ExtendHelp appends to the help of a shared flag what applies to only one command.

@@ -31,7 +31,6 @@ type Options struct {
 
 	run.SharedFlags
 	ClusterSHA256 string // the hash of the cluster file; Run sets it, or checks it if it was given
-	Network       string // "proxies", "private", or "" for the store's default
 	Shrink        bool   // afterwards, search for fewer faults that still cause a violation
 
 	modelProgram  string   // the command line of the model program, from --model-command or the cluster file
