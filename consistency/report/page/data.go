@@ -10,13 +10,13 @@ import (
 
 // data is what the script draws. assets/data.d.ts declares the same types.
 type data struct {
-	Timed  bool      `json:"timed"`         // otherwise times are positions of events
-	Split  bool      `json:"split"`         // each key has an order of its own
-	Total  int       `json:"total"`         // operations in the history
-	Ops    []op      `json:"ops,omitempty"` // those in the page, in the order of their calls
+	Timed  bool      `json:"timed"` // otherwise times are positions of events
+	Split  bool      `json:"split"` // each key has an order of its own
+	Total  int       `json:"total"` // operations in the history
+	Ops    []op      `json:"ops"`   // those in the page, in the order of their calls
 	Edges  []opEdge  `json:"edges,omitempty"`
 	Faults []fault   `json:"faults,omitempty"`
-	Scenes []scene   `json:"scenes,omitempty"`
+	Scenes []scene   `json:"scenes"`
 	Run    overview  `json:"run"`
 	Lags   *lagPlots `json:"lags,omitempty"`
 }

@@ -18,7 +18,7 @@ type stepping struct {
 	Title   string `json:"title"`
 	Skipped int    `json:"skipped"` // steps before Steps
 	Total   int    `json:"total"`
-	Steps   []step `json:"steps,omitempty"`
+	Steps   []step `json:"steps"`
 }
 
 type step struct {
