@@ -35,11 +35,9 @@ type Input struct {
 	Suspected *spec.Verdict
 
 	// Tested counts the calls of each operation, when it is first called. It is nil after a violation or an unknown
-	// verdict, and if operations were discarded from a growing history.
-	Tested func() []OperationCounts
-	// TestedWithin, if set, is Tested for a caller that may give up. The overlaps can take many steps of a model to find,
-	// and are left unknown if ctx ends first.
-	TestedWithin func(ctx context.Context) []OperationCounts
+	// verdict, and if operations were discarded from a growing history. The overlaps can take many steps of a model to
+	// find, and are left unknown if ctx ends first.
+	Tested func(ctx context.Context) []OperationCounts
 
 	// Reword, if set, rewrites each notice and piece of advice. These name the flags of the command and the
 	// fields of spec.Model, so it is for a caller whose users have other settings. It returns "" to drop a text.

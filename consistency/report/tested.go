@@ -4,6 +4,7 @@ package report
 
 import (
 	"cmp"
+	"context"
 	"strings"
 
 	"pinyon/internal/phrase"
@@ -24,13 +25,10 @@ type OperationCounts struct {
 
 // CountTested returns the result of Tested, or nil if there is nothing to report. Input.Context can cut it short.
 func (in *Input) CountTested() []OperationCounts {
-	switch {
-	case in.Tested == nil:
+	if in.Tested == nil {
 		return nil
-	case in.TestedWithin != nil && in.Context != nil:
-		return in.TestedWithin(in.Context)
 	}
-	return in.Tested()
+	return in.Tested(cmp.Or(in.Context, context.Background()))
 }
 
 // tested writes the section "tested" of the verbose text.

@@ -75,9 +75,7 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 		v.AddRemarks(remark.WarningOfCutProbe(ctx))
 	}
 	in.Budget.Spent = max(in.Budget.Spent, v.Elapsed) + time.Since(start)
-	in.TestedWithin = p.tableOnDemand(in.TimeToExplain())
-	table := in.TestedWithin // the caller may change its Input
-	in.Tested = func() []report.OperationCounts { return table(context.Background()) }
+	in.Tested = p.tableOnDemand(in.TimeToExplain())
 }
 
 // noteNoWrites warns if the history passed, writes were tried, and

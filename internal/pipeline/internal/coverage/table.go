@@ -12,7 +12,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// tableOnDemand returns report.Input.TestedWithin, whose first call makes the table within a time limit.
+// tableOnDemand returns report.Input.Tested, whose first call makes the table within a time limit.
 func (p pass) tableOnDemand(limit time.Duration) func(context.Context) []report.OperationCounts {
 	var once sync.Once
 	var rows []report.OperationCounts

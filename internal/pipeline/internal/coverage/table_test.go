@@ -69,7 +69,7 @@ func TestOverlapsAgainstReference(t *testing.T) {
 			t.Fatal(seed, result, err)
 		}
 		want := countOverlapsByPairs(h.Ops)
-		for _, row := range result.Report.Tested() {
+		for _, row := range result.Report.CountTested() {
 			if *row.Overlapping != want[row.F] {
 				t.Errorf("seed %d: %d calls of %s overlap, want %d", seed, *row.Overlapping, row.F, want[row.F])
 			}
@@ -112,7 +112,7 @@ func TestTableOfBuiltInModels(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ""
-		for _, row := range r.Report.Tested() {
+		for _, row := range r.Report.CountTested() {
 			got += fmt.Sprintln(row.F, row.Calls, row.Failed, row.Pending, *row.Overlapping, row.CommonestError)
 		}
 		if got != c.want {
