@@ -14,9 +14,9 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"pinyon/kvstores/adapters/internal/endpoint"
+	"pinyon/kvstores/adapters/internal/route"
 )
 
 // Two of the consistency modes of a read, as its URL names them. A read that names neither has the mode "default".
@@ -25,11 +25,7 @@ const (
 	staleMode      = "stale"
 )
 
-const (
-	maxReplyBytes = 1 << 20
-	// refusedPause follows a refused connection, since a flood of connections would slow a recovering server.
-	refusedPause = 100 * time.Millisecond
-)
+const maxReplyBytes = 1 << 20
 
 var errNotConsul = errors.New("the reply is not one of Consul's HTTP API; check the port, which is usually 8500")
 
@@ -89,7 +85,7 @@ func parse(address string) (endpoint.Endpoint, error) {
 }
 
 // openAgent prepares requests to the agent at a URL. The token is the URL's password, or else its user part.
-func openAgent(address string) (*agent, error) {
+func openAgent(_ context.Context, address string) (*agent, error) {
 	e, err := parse(address)
 	if err != nil {
 		return nil, err
@@ -106,7 +102,10 @@ func openAgent(address string) (*agent, error) {
 	return &agent{base: base, token: cmp.Or(e.Password, e.User), http: client}, nil
 }
 
-func (a *agent) close() { a.http.CloseIdleConnections() }
+func (a *agent) Close() error {
+	a.http.CloseIdleConnections()
+	return nil
+}
 
 // send makes one request. Package http does not repeat a PUT once it has sent any part of it.
 func (a *agent) send(ctx context.Context, method, path, query string, body []byte) (*reply, error) {
@@ -122,10 +121,7 @@ func (a *agent) send(ctx context.Context, method, path, query string, body []byt
 	}
 	response, err := a.http.Do(request)
 	if couldNotConnect(err) {
-		select {
-		case <-ctx.Done():
-		case <-time.After(refusedPause):
-		}
+		route.Pause(ctx, route.RefusedPause)
 	}
 	if err != nil {
 		return nil, err

@@ -17,15 +17,15 @@ type client struct {
 	agent *agent
 }
 
-func (s *store) connect(_ context.Context, session adapter.Session) (adapter.Client, error) {
-	agent, err := openAgent(session.Address)
+func (s *store) connect(ctx context.Context, session adapter.Session) (adapter.Client, error) {
+	agent, err := openAgent(ctx, session.Address)
 	if err != nil {
 		return nil, err
 	}
 	return client{store: s, agent: agent}, nil
 }
 
-func (c client) Close() { c.agent.close() }
+func (c client) Close() { c.agent.Close() }
 
 // Do performs an operation on a key under the run's prefix.
 func (c client) Do(ctx context.Context, op adapter.Op) adapter.Result {

@@ -60,11 +60,11 @@ func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim)
 			"digits, dots, hyphens and underscores, such as team/tests/")
 	}
 	s.prefix = first.Query.Get("prefix") + site.Name + "/"
-	roles, err := endpoint.Each(ctx, site.Cluster, readRole)
+	roles, err := endpoint.Each(ctx, site.Cluster, endpoint.Asking(openAgent, readRole))
 	if err != nil {
 		return adapter.Attachment{}, err
 	}
-	if err := endpoint.CheckOneStore(site.Nodes, roles, ""); errors.Is(err, endpoint.ErrApart) {
+	if err := endpoint.CheckOneStore(site.Nodes, roles, "", false); errors.Is(err, endpoint.ErrApart) {
 		return adapter.Attachment{}, fmt.Errorf("%w: they list different Raft peers; give agents of one datacenter",
 			endpoint.ErrApart)
 	} else if err != nil {
@@ -79,12 +79,7 @@ func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim)
 }
 
 // readRole identifies an agent's datacenter by the addresses of its servers, which any token may read.
-func readRole(ctx context.Context, address string) (endpoint.Role, error) {
-	agent, err := openAgent(address)
-	if err != nil {
-		return endpoint.Role{}, err
-	}
-	defer agent.close()
+func readRole(ctx context.Context, agent *agent) (endpoint.Role, error) {
 	peers, err := agent.peers(ctx)
 	if err != nil {
 		return endpoint.Role{}, err
@@ -103,19 +98,15 @@ func (s *store) create(ctx context.Context, cluster adapter.Cluster) error {
 	if err := endpoint.Try(ctx, s.connect, cluster); err != nil {
 		return err
 	}
-	_, err := endpoint.Each(ctx, cluster, func(ctx context.Context, address string) (any, error) {
-		agent, err := openAgent(address)
-		if err != nil {
-			return nil, err
-		}
-		defer agent.close()
+	hasKey := func(ctx context.Context, agent *agent) (any, error) {
 		found, err := agent.read(ctx, s.prefix+"ready", consistentMode) // the key that endpoint.Try writes
 		// A key that is absent has the index 0.
 		if err == nil && found.ModifyIndex == 0 {
 			err = fmt.Errorf("%w: it lacks a key that was written at %s", endpoint.ErrApart, cluster.Nodes[0])
 		}
 		return nil, err
-	})
+	}
+	_, err := endpoint.Each(ctx, cluster, endpoint.Asking(openAgent, hasKey))
 	s.endpointsShareData.Store(err == nil)
 	return err
 }
@@ -125,13 +116,8 @@ func (s *store) remove(ctx context.Context, cluster adapter.Cluster) error {
 	if !s.endpointsShareData.Load() {
 		cluster.Nodes = cluster.Nodes[:1] // another endpoint might report success without having had the keys
 	}
-	return endpoint.Any(ctx, cluster, func(ctx context.Context, address string) error {
-		agent, err := openAgent(address)
-		if err != nil {
-			return err
-		}
-		defer agent.close()
-		_, err = agent.write(ctx, change{Verb: "delete-tree", Key: s.prefix})
+	return endpoint.Any(ctx, cluster, endpoint.Doing(openAgent, func(ctx context.Context, agent *agent) error {
+		_, err := agent.write(ctx, change{Verb: "delete-tree", Key: s.prefix})
 		return err
-	})
+	}))
 }

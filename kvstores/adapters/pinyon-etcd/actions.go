@@ -14,6 +14,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/kvstores/adapters/internal/leader"
+	"pinyon/kvstores/adapters/internal/route"
 )
 
 // This file performs the actions of the claim: what an operator does to a cluster. Each returns what it changed, or ""
@@ -147,10 +148,7 @@ func awaitCompaction(ctx context.Context, a adapter.Act, revision int64) {
 			margin = 150 * time.Millisecond
 		}
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(margin):
-	}
+	route.Pause(ctx, margin)
 }
 
 // downloadSnapshot reads a backup of the member's database, and discards it.

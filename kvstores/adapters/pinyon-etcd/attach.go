@@ -76,29 +76,27 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 		return a, err
 	}
 	s.prefix = e.Query.Get("prefix") + site.Name + "/"
-	roles, err := endpoint.Each(ctx, site.Cluster, s.role)
+	roles, err := endpoint.Each(ctx, site.Cluster, endpoint.Asking(s.openAttached, readRole))
 	if err != nil {
 		return a, err
 	}
-	if s.disposable {
-		roles = endpoint.AsOneCluster(roles)
-	}
-	if err := endpoint.CheckOneStore(site.Nodes, roles, ""); err != nil {
+	if err := endpoint.CheckOneStore(site.Nodes, roles, "", s.disposable); err != nil {
 		return a, err
 	}
 	claim.FailoverMS = 2000 // etcd's own election timeout is one to two seconds
+	remove := endpoint.Doing(s.openAttached, s.remove)
 	return endpoint.RemovingFirst(adapter.Attachment{
 		Touches: "the keys under " + s.prefix,
 		Removal: fmt.Sprintf("etcdctl del --prefix '%s'", s.prefix),
 		Create:  func(ctx context.Context) error { return s.create(ctx, site.Cluster) },
-		Remove:  func(ctx context.Context) error { return endpoint.Any(ctx, site.Cluster, s.remove) },
+		Remove:  func(ctx context.Context) error { return endpoint.Any(ctx, site.Cluster, remove) },
 	}), nil
 }
 
-// role returns the ID of a member's cluster. Its linearizable read also shows that the member has a quorum, and is
+// readRole returns the ID of a member's cluster. Its linearizable read also shows that the member has a quorum, and is
 // not a learner (a member that only copies the log, without a vote).
-func (s *store) role(ctx context.Context, address string) (endpoint.Role, error) {
-	r, err := s.getReady(ctx, address)
+func readRole(ctx context.Context, c *etcd.Client) (endpoint.Role, error) {
+	r, err := c.Get(ctx, "ready")
 	if err != nil {
 		return endpoint.Role{}, err
 	}
@@ -112,33 +110,19 @@ func (s *store) create(ctx context.Context, cluster adapter.Cluster) error {
 	if err := endpoint.Try(ctx, s.connect, cluster); err != nil {
 		return err
 	}
-	_, err := endpoint.Each(ctx, cluster, func(ctx context.Context, address string) (any, error) {
-		r, err := s.getReady(ctx, address)
+	hasKey := func(ctx context.Context, c *etcd.Client) (any, error) {
+		r, err := c.Get(ctx, "ready") // the key that endpoint.Try writes
 		if err == nil && len(r.Kvs) == 0 {
 			err = fmt.Errorf("%w: it lacks a key that was written at %s", endpoint.ErrApart, cluster.Nodes[0])
 		}
 		return nil, err
-	})
+	}
+	_, err := endpoint.Each(ctx, cluster, endpoint.Asking(s.openAttached, hasKey))
 	return err
 }
 
-// getReady makes a linearizable read of the key that endpoint.Try writes.
-func (s *store) getReady(ctx context.Context, address string) (*etcd.GetResponse, error) {
-	c, err := s.openAttached(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
-	return c.Get(ctx, "ready")
-}
-
 // remove deletes all keys under the run's prefix through one member, and revokes the run's leases.
-func (s *store) remove(ctx context.Context, address string) error {
-	c, err := s.openAttached(ctx, address)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
+func (s *store) remove(ctx context.Context, c *etcd.Client) (err error) {
 	// NewKV bypasses the client's own prefixing, so that the range to delete is spelled out here.
 	if _, err = etcd.NewKV(c).Delete(ctx, s.prefix, etcd.WithPrefix()); err == nil {
 		s.revokeLeases(ctx, c)

@@ -58,7 +58,7 @@ func loginOptions(e endpoint.Endpoint) *options.ClientOptions {
 // create and drop the collection.
 func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Claim) (a adapter.Attachment, err error) {
 	roles, err := endpoint.Each(ctx, site.Cluster, func(ctx context.Context, address string) (helloReply, error) {
-		conn, err := dial(ctx, "", address)
+		conn, err := dial(ctx, address)
 		if err != nil {
 			return helloReply{}, err
 		}
@@ -118,15 +118,13 @@ func (s *store) checkOneStore(ctx context.Context, cluster adapter.Cluster, role
 	}
 	// The members of a replica set must agree even if they are disposable. One that has not joined yet does not know
 	// its name in the set, which clients need in order to follow a failover.
-	if s.Disposable && !slices.ContainsFunc(roles, func(r helloReply) bool { return r.Set != "" }) {
-		described = endpoint.AsOneCluster(described)
-	}
-	return endpoint.CheckOneStore(cluster.Nodes, described, s.Options["writable"])
+	inSet := slices.ContainsFunc(roles, func(r helloReply) bool { return r.Set != "" })
+	return endpoint.CheckOneStore(cluster.Nodes, described, s.Options["writable"], s.Disposable && !inSet)
 }
 
 // shardedClusterID asks a router which cluster it serves.
 func shardedClusterID(ctx context.Context, address string) (string, error) {
-	conn, err := dial(ctx, "", address)
+	conn, err := dial(ctx, address)
 	if err != nil {
 		return "", err
 	}

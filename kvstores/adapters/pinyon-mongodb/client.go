@@ -22,9 +22,8 @@ import (
 // with the read and write concerns that the user chose.
 
 // dial connects to one member, without retries. It turns off the driver's discovery of other members, which would
-// use their advertised addresses, where partitions do not affect clients. The unused argument, the node's name,
-// makes it fit route.Conns.
-func dial(ctx context.Context, _, address string) (*mongo.Client, error) {
+// use their advertised addresses, where partitions do not affect clients.
+func dial(ctx context.Context, address string) (*mongo.Client, error) {
 	e, err := parse(address)
 	if err != nil {
 		return nil, err

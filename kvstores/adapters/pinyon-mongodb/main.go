@@ -85,7 +85,7 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 }
 
 func ping(ctx context.Context, address string) error {
-	conn, err := dial(ctx, "", address)
+	conn, err := dial(ctx, address)
 	if err == nil {
 		// hangUp closes the connection in the background.
 		hangUp(conn)
@@ -115,7 +115,7 @@ func hello(ctx context.Context, conn *mongo.Client) (r helloReply, err error) {
 
 // leads reports a member's election term, and whether the member considers itself the primary.
 func leads(ctx context.Context, address string) (term uint64, _ bool) {
-	conn, err := dial(ctx, "", address)
+	conn, err := dial(ctx, address)
 	if err != nil {
 		return 0, false
 	}

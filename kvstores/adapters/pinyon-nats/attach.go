@@ -66,11 +66,7 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 	if err != nil {
 		return a, err
 	}
-	counted := roles // for CheckOneStore; roles stays as the servers said, since it decides the number of replicas
-	if s.Disposable {
-		counted = endpoint.AsOneCluster(roles)
-	}
-	if err := endpoint.CheckOneStore(site.Nodes, counted, s.Options["writable"]); err != nil {
+	if err := endpoint.CheckOneStore(site.Nodes, roles, s.Options["writable"], s.Disposable); err != nil {
 		return a, err
 	}
 	s.bucket = site.Name

@@ -40,10 +40,7 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 		if err != nil {
 			return a, err
 		}
-		if s.disposable {
-			roles = endpoint.AsOneCluster(roles)
-		}
-		if err := endpoint.CheckOneStore(site.Nodes, roles, s.options["writable"]); err != nil {
+		if err := endpoint.CheckOneStore(site.Nodes, roles, s.options["writable"], s.disposable); err != nil {
 			return a, err
 		}
 	}

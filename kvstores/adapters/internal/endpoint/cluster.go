@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
 	"time"
 
@@ -62,6 +63,31 @@ func callAt(ctx context.Context, c adapter.Cluster, node string, do func(context
 		err = fmt.Errorf("%s: %w", node, err)
 	}
 	return err
+}
+
+// Asking returns a function for Each. It connects to an address with dial, calls ask, and closes the connection.
+func Asking[C io.Closer, T any](
+	dial func(context.Context, string) (C, error), ask func(context.Context, C) (T, error),
+) func(context.Context, string) (T, error) {
+	return func(ctx context.Context, address string) (answer T, _ error) {
+		conn, err := dial(ctx, address)
+		if err != nil {
+			return answer, err
+		}
+		defer conn.Close()
+		return ask(ctx, conn)
+	}
+}
+
+// Doing is Asking for work that has no answer, as with Any.
+func Doing[C io.Closer](
+	dial func(context.Context, string) (C, error), do func(context.Context, C) error,
+) func(context.Context, string) error {
+	ask := Asking(dial, func(ctx context.Context, conn C) (any, error) { return nil, do(ctx, conn) })
+	return func(ctx context.Context, address string) error {
+		_, err := ask(ctx, address)
+		return err
+	}
 }
 
 // RemovingFirst returns the attachment with a Create that first calls Remove, while there is nothing to remove. A

@@ -90,7 +90,11 @@ func AsOneCluster(roles []Role) []Role {
 
 // CheckOneStore is Writable for a store whose clients cannot do harm at a replica, because each server
 // passes writes on to its leader or refuses them. It only refuses endpoints that may be unrelated.
-func CheckOneStore(nodes []string, roles []Role, option string) error {
+// The roles of a disposable store count as AsOneCluster says.
+func CheckOneStore(nodes []string, roles []Role, option string, disposable bool) error {
+	if disposable {
+		roles = AsOneCluster(roles)
+	}
 	if option == allWritable {
 		return checkOrigins(nodes, roles)
 	}

@@ -67,17 +67,9 @@ func (s *store) attach(ctx context.Context, given adapter.Site, claim *adapter.C
 
 // attachToPrimary is attach for one primary and its replicas, which may be one shard of a Redis Cluster.
 func (s *store) attachToPrimary(ctx context.Context, given adapter.Site) (a adapter.Attachment, err error) {
-	roles, err := endpoint.Each(ctx, given.Cluster, func(ctx context.Context, address string) (serverInfo, error) {
-		conn, err := dial(ctx, "", address)
-		if err != nil {
-			return serverInfo{}, withAdvice(err)
-		}
-		defer conn.Close()
-		r, err := readInfo(ctx, conn)
-		return r, withAdvice(err)
-	})
+	roles, err := endpoint.Each(ctx, given.Cluster, endpoint.Asking(dial, readInfo))
 	if err != nil {
-		return a, err
+		return a, withAdvice(err)
 	}
 	writable, err := writableNodes(given, roles)
 	if err != nil {
@@ -188,12 +180,7 @@ func (s *attachedSite) onPrimary(ctx context.Context, do func(context.Context, *
 	nodes.Nodes = slices.SortedStableFunc(slices.Values(s.Nodes), func(a, b string) int {
 		return strings.Compare(s.replicas[a], s.replicas[b])
 	})
-	return endpoint.Any(ctx, nodes, func(ctx context.Context, address string) error {
-		conn, err := dial(ctx, "", address)
-		if err != nil {
-			return err
-		}
-		defer conn.Close()
+	return endpoint.Any(ctx, nodes, endpoint.Doing(dial, func(ctx context.Context, conn *goredis.Client) error {
 		r, err := readInfo(ctx, conn)
 		if err != nil {
 			return err
@@ -202,7 +189,7 @@ func (s *attachedSite) onPrimary(ctx context.Context, do func(context.Context, *
 			return errors.New("it is a replica")
 		}
 		return do(ctx, conn)
-	})
+	}))
 }
 
 // chooseSlot gives the prefix a hash tag, such as {3}, that puts all keys on the shard behind conn, so that no
@@ -237,20 +224,14 @@ func (s *attachedSite) removeEverywhere(ctx context.Context) error {
 		return nil
 	})
 	if err == nil && len(keys) > 1 {
-		endpoint.ConfirmRemoval(ctx, s.Cluster, func(ctx context.Context, address string) error {
-			return keysAreGone(ctx, address, keys)
-		})
+		gone := func(ctx context.Context, conn *goredis.Client) error { return keysAreGone(ctx, conn, keys) }
+		endpoint.ConfirmRemoval(ctx, s.Cluster, endpoint.Doing(dial, gone))
 	}
 	return err
 }
 
-// keysAreGone returns nil if the server at an address has none of the keys.
-func keysAreGone(ctx context.Context, address string, keys []string) error {
-	conn, err := dial(ctx, "", address)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
+// keysAreGone returns nil if a server has none of the keys.
+func keysAreGone(ctx context.Context, conn *goredis.Client, keys []string) error {
 	for batch := range slices.Chunk(keys, 500) {
 		found, err := conn.Exists(ctx, batch...).Result()
 		if err != nil {

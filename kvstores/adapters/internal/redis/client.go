@@ -97,8 +97,8 @@ func optionsFor(address string) (*goredis.Options, error) {
 	return o, nil
 }
 
-// dial connects to an address, and pings the server. The unused argument, the node's name, makes it fit route.Conns.
-func dial(ctx context.Context, _, address string) (*goredis.Client, error) {
+// dial connects to an address, and pings the server.
+func dial(ctx context.Context, address string) (*goredis.Client, error) {
 	o, err := optionsFor(address)
 	if err != nil {
 		return nil, err

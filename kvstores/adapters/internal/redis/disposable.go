@@ -50,7 +50,7 @@ func (s *store) attachDisposable(
 		return adapter.Attachment{}, err
 	}
 	site := &disposableSite{prefix: first.Query.Get("prefix") + given.Name + ":"}
-	nodes, err := endpoint.Each(ctx, given.Cluster, site.askAbilities)
+	nodes, err := endpoint.Each(ctx, given.Cluster, endpoint.Asking(dialDisposable, site.askAbilities))
 	if err != nil {
 		return adapter.Attachment{}, withAdvice(err)
 	}
@@ -87,12 +87,7 @@ func (s *store) attachDisposable(
 
 // askAbilities tries commands at a node, on a key that does not exist. GET must work, which shows that the node is
 // ready. An error reply to any other command then means that the node lacks the command.
-func (d *disposableSite) askAbilities(ctx context.Context, address string) (abilities, error) {
-	conn, err := dialDisposable(ctx, "", address)
-	if err != nil {
-		return abilities{}, err
-	}
-	defer conn.Close()
+func (d *disposableSite) askAbilities(ctx context.Context, conn *goredis.Client) (abilities, error) {
 	if err := conn.Get(ctx, d.prefix).Err(); !understood(err) {
 		return abilities{}, fmt.Errorf("GET: %w", err)
 	}
@@ -197,7 +192,7 @@ func restrictClaim(claim *adapter.Claim, common abilities) {
 func redirectTargets(ctx context.Context, cluster adapter.Cluster) map[string]string {
 	targets := map[string]string{}
 	for _, node := range cluster.Nodes {
-		e, _ := parse(cluster.Addr(node)) // askAbilities has parsed it before
+		e, _ := parse(cluster.Addr(node)) // dialDisposable has parsed it before
 		host, port, _ := net.SplitHostPort(e.Host)
 		ips, _ := net.DefaultResolver.LookupHost(ctx, host)
 		for _, name := range append(ips, host, node) {
@@ -230,7 +225,7 @@ func (s *store) tryEveryNode(ctx context.Context, cluster adapter.Cluster, commo
 
 // dialDisposable is dial for a node of a disposableSite. It does not send READONLY, so a replica in a Redis Cluster
 // redirects every command to its primary. The server need not know PING, since any reply shows that it is there.
-func dialDisposable(ctx context.Context, _, address string) (*goredis.Client, error) {
+func dialDisposable(ctx context.Context, address string) (*goredis.Client, error) {
 	o, err := optionsFor(address)
 	if err != nil {
 		return nil, err

@@ -137,7 +137,7 @@ func (e *evictionWatch) notePrimary(ctx context.Context, cluster adapter.Cluster
 // mayHaveEvicted reports whether the server at an address may have evicted keys since an earlier state.
 // The count of a server that is down or has restarted is lost, so then a limit on its memory is enough.
 func mayHaveEvicted(ctx context.Context, address string, before memoryState) bool {
-	conn, err := dial(ctx, "", address)
+	conn, err := dial(ctx, address)
 	if err != nil {
 		return before.hasLimit
 	}
@@ -226,21 +226,15 @@ func (c *client) readDespiteEvictions(ctx context.Context, op adapter.Op) adapte
 		if err != nil {
 			return adapter.Fail(err)
 		}
-		evicted, err := e.evictedAt(ctx, node, conn)
-		if err != nil {
-			return adapter.Fail(err)
+		info := conn.InfoMap(ctx, "stats")
+		if info.Err() != nil {
+			return adapter.Fail(info.Err())
 		}
-		if evicted {
+		if memoryStateOf(info).evictedSince(e.before[node]) {
 			return e.discard()
 		}
 	}
 	return r
-}
-
-// evictedAt reports whether a node has evicted keys since the run began.
-func (e *evictionWatch) evictedAt(ctx context.Context, node string, conn *goredis.Client) (bool, error) {
-	info := conn.InfoMap(ctx, "stats")
-	return memoryStateOf(info).evictedSince(e.before[node]), info.Err()
 }
 
 // caveat says what evictions kept the run from checking, or "".

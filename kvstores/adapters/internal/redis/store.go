@@ -117,7 +117,7 @@ func listenConfig(n adapter.Node, p adapter.Port, prefix string) string {
 func hostPort(address string) string { return strings.Replace(address, ":", " ", 1) }
 
 func ping(ctx context.Context, address string) error {
-	conn, err := dial(ctx, "", address)
+	conn, err := dial(ctx, address)
 	if err == nil {
 		conn.Close()
 	}

@@ -7,12 +7,23 @@ import (
 	"pinyon/harness/adapter"
 )
 
+// RefusedPause follows a failure to connect, since a flood of connections would slow a recovering server.
+const RefusedPause = 100 * time.Millisecond
+
+// Pause waits for d, or until ctx ends.
+func Pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
 // Conns is one client's set of connections, of type C, to the nodes of a store. It opens each when it is first
 // needed. An adapter's client embeds it, and sets Session, Dial and HangUp.
 type Conns[C any] struct {
 	adapter.Session
-	Dial   func(ctx context.Context, node, address string) (C, error) // opens a connection
-	HangUp func(C)                                                    // closes one
+	Dial   func(ctx context.Context, address string) (C, error) // opens a connection
+	HangUp func(C)                                              // closes one
 
 	open map[string]C // by node
 	last string       // the node of the last call of To
@@ -25,13 +36,9 @@ func (c *Conns[C]) To(ctx context.Context, node string) (C, error) {
 	if conn, ok := c.open[node]; ok {
 		return conn, nil
 	}
-	conn, err := c.Dial(ctx, node, c.Addr(node))
+	conn, err := c.Dial(ctx, c.Addr(node))
 	if err != nil {
-		// Pause before reporting the error, since a flood of connections would slow a recovering server.
-		select {
-		case <-ctx.Done():
-		case <-time.After(100 * time.Millisecond):
-		}
+		Pause(ctx, RefusedPause)
 		return conn, err
 	}
 	if c.open == nil {

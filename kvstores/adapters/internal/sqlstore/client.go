@@ -39,11 +39,12 @@ func (s *Store) Client(session adapter.Session, dial Dial) adapter.Client {
 	c := &client{store: s, checks: map[string]roleCheck{}}
 	c.Session = session
 	c.HangUp = Conn.Close
-	c.Dial = func(ctx context.Context, node, address string) (Conn, error) {
-		delete(c.checks, node) // the server may have restarted in another role
-		if s.primaries == nil && slices.Contains(s.Writable, node) {
+	// To is only ever called for c.node.
+	c.Dial = func(ctx context.Context, address string) (Conn, error) {
+		delete(c.checks, c.node) // the server may have restarted in another role
+		if s.primaries == nil && slices.Contains(s.Writable, c.node) {
 			// dialForWriting also checks that the node has not become a replica.
-			return s.dialForWriting(node, dial)(ctx, address)
+			return s.dialForWriting(c.node, dial)(ctx, address)
 		}
 		return dial(ctx, address)
 	}

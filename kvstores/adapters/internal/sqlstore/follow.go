@@ -11,6 +11,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/kvstores/adapters/internal/endpoint"
+	"pinyon/kvstores/adapters/internal/route"
 )
 
 // This file lets clients follow the primary through failovers, as an application does whose connection string names
@@ -181,10 +182,7 @@ func (c *client) follow(ctx context.Context, reads bool) error {
 			break
 		}
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(searchPause):
-	}
+	route.Pause(ctx, searchPause)
 	return known.whyNoneFound(reasons)
 }
 
