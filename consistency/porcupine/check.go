@@ -4,7 +4,7 @@ package porcupine
 // porcupine.go call checkPartitions, which decides the partitions concurrently. Each goes
 // through up to three stages:
 //
-//  1. firstTry runs the call-order search briefly. That decides most partitions. A short one is first replayed.
+//  1. firstTry runs the call-order search briefly. That decides most partitions.
 //  2. decideWithEngine gives the partition to the full engine, which has faster algorithms for hard
 //     cases. The engine continues the search of stage 1 among them.
 //  3. If the model panicked in stage 2, decideInCallOrder falls back on the call-order search alone.
@@ -26,8 +26,6 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
-	"pinyon/internal/govalue"
 	"pinyon/internal/remark"
 )
 
@@ -144,10 +142,6 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
 		return p.decideWithoutFirstTry(b.Context(), m, verbose, func(int32) bool { return true })
 	}
-	const maxReplayed = 32 // a longer partition is likely to need another order somewhere
-	if len(p.ops) <= maxReplayed && question.AllowsPlainSearch() && p.passesInCallOrder(b.Context(), m) {
-		return nil
-	}
 	ctx := p.firstTry(b, m)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
 	explain := verbose && m.Like != ""
@@ -191,23 +185,6 @@ func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
 		search = resumeFirstTry(ctx, 0, maxStepsForLongestOrder)
 	}
 	p.longest = search.Deepest
-}
-
-// passesInCallOrder reports whether p is legal in the order of its calls, and if so sets p.result. firstTry would find
-// the same order, but its tables cost more than the steps of a short partition. A panic is left for it to report.
-func (p *partition) passesInCallOrder(ctx context.Context, m *Model) bool {
-	byCall := algo.Identity(len(p.ops))
-	algo.Sort32StableFunc(byCall, func(x, y int32) int { return cmp.Compare(p.ops[x].Call, p.ops[y].Call) })
-	return falseIfPanics(func() (ok bool) {
-		value := m.Init()
-		for _, op := range byCall {
-			if ok, value = m.step(ctx, govalue.Clip(value), p.ops[op].Input, p.ops[op].Output); !ok {
-				return false
-			}
-		}
-		p.setResult(engine.Result{Kind: spec.Consistent, States: int64(len(byCall)) + 1, Witness: byCall})
-		return true
-	})
 }
 
 // firstTry runs the call-order search for as long as it makes quick progress, and sets p.result, which
