@@ -199,9 +199,7 @@ func (pl *player) roundsAffectedAtOneEnd(alone []*observation, together [][]*obs
 func (pl *player) fieldsWithThirdValue(d doubt, alone []*observation) []field {
 	unlikeEarlier := pl.doubtfulFields(d.earlier, alone)
 	unlikeLater := pl.doubtfulFields(d.later, alone)
-	return algo.Filter(pl.doubtfulFields(d.earlier, d.later), func(f field) bool {
-		return slices.Contains(unlikeEarlier, f) && slices.Contains(unlikeLater, f)
-	})
+	return commonFields(pl.doubtfulFields(d.earlier, d.later), commonFields(unlikeEarlier, unlikeLater))
 }
 
 // playCopies plays the calls of r in so many rounds at once, and returns their states. The rounds are not kept.

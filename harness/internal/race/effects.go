@@ -22,7 +22,9 @@ import (
 
 // An effect is what is wrong with what a write does to the data of its round.
 type effect struct {
-	hidden    []field // it replaces their values, but they are noise
+	hidden    []field         // it replaces their values, but they are noise
+	shared    []field         // its job seems to decide them, but the writes of other rounds do
+	left      []ignoredValues // after the calls of each probe
 	isMissing bool
 }
 
@@ -34,15 +36,33 @@ func (pl *player) probeWrites(ctx context.Context) (err error) {
 	if pl.effects, err = pl.effectsOf(ctx, pl.writes()); err != nil {
 		return err
 	}
-	// A field with the time of day may have moved on during the calls, which hardly happens twice.
-	suspects := algo.Filter(pl.writes(), func(write string) bool { return pl.effects[write].hidden != nil })
-	again, err := pl.effectsOf(ctx, suspects)
-	for write, second := range again {
-		first := pl.effects[write]
-		first.hidden = algo.Filter(first.hidden, func(f field) bool { return slices.Contains(second.hidden, f) })
-		pl.effects[write] = first
+	// A suspect is probed again by itself, since another write of the batch may have changed a field that all rounds share.
+	// And a field with the time of day may have moved on during the calls, which hardly happens twice.
+	for _, write := range pl.writes() {
+		mixed := pl.effects[write]
+		ofJob := pl.fieldsThatJobDecides(write)
+		if mixed.hidden == nil && ofJob == nil {
+			continue
+		}
+		again, err := pl.effectsOf(ctx, []string{write})
+		if err != nil {
+			return err
+		}
+		alone := again[write]
+		pl.effects[write] = effect{
+			hidden:    commonFields(mixed.hidden, alone.hidden),
+			shared:    algo.Filter(ofJob, func(f field) bool { return dependsOnOtherWrites(f, mixed, alone) }),
+			isMissing: mixed.isMissing || alone.isMissing,
+		}
 	}
-	return err
+	return nil
+}
+
+// dependsOnOtherWrites reports whether a field has one value in all probes of a write by itself, and that value in no probe
+// among other writes. A job that races would scatter its values over both.
+func dependsOnOtherWrites(f field, mixed, alone effect) bool {
+	isAsAlone := func(values ignoredValues) bool { return slices.Equal(values[f], alone.left[0][f]) }
+	return algo.All(alone.left, isAsAlone) && !slices.ContainsFunc(mixed.left, isAsAlone)
 }
 
 // effectsOf probes each of the writes probesPerWrite times.
@@ -57,6 +77,7 @@ func (pl *player) effectsOf(ctx context.Context, writes []string) (map[string]ef
 			earlier, isKnown := effects[write]
 			effects[write] = effect{
 				hidden:    sortedFields(slices.Concat(earlier.hidden, found[i].hidden)),
+				left:      append(earlier.left, found[i].left...),
 				isMissing: found[i].isMissing && (earlier.isMissing || !isKnown),
 			}
 		}
@@ -103,7 +124,8 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 			touched, replaced := ignoredChanges(before[i], after[i], moving)
 			// The second of two calls may rightly undo the first.
 			looksIdle := len(r.Calls) == 1 && slices.EqualFunc(before[i], after[i], pl.areSame)
-			effects = append(effects, effect{hidden: replaced, isMissing: looksIdle && touched == nil})
+			left := []ignoredValues{ignoredValuesOf(after[i])}
+			effects = append(effects, effect{hidden: replaced, left: left, isMissing: looksIdle && touched == nil})
 			isSettled = isSettled && replaced == nil && (!looksIdle || touched == nil)
 		}
 		if isSettled || read == rereads {
@@ -264,7 +286,7 @@ func (rp reporter) warningsOfEffects() (warnings []spec.Remark) {
 			warnings = append(warnings, remark.FieldsIgnored.Warning(brief, fmt.Sprintf("%s, since even serial rounds commit %s "+
 				"more or less often. If it does not matter, add --ignore-table %s", brief, s.Text, phrase.ShellWord(tableOf(s)))))
 		}
-		if fields := rp.fieldsThatJobDecides(write); fields != nil {
+		if fields := algo.Minus(rp.fieldsThatJobDecides(write), rp.effects[write].shared); len(fields) > 0 {
 			warn("the job of "+write+" may race with it ("+names(fields)+")", ". That varies even between serial rounds, "+
 				"and so was ignored. See whether the job can start before the write has committed")
 		} else if fields := rp.effects[write].hidden; len(fields) > 0 {

@@ -37,6 +37,11 @@ func sortedFields(fields []field) []field {
 	return slices.Compact(slices.SortedFunc(slices.Values(fields), compareFields))
 }
 
+// commonFields returns the fields of a that are in b too.
+func commonFields(a, b []field) []field {
+	return algo.Filter(a, func(f field) bool { return slices.Contains(b, f) })
+}
+
 // nameOf words a field for the report.
 func (api API) nameOf(f field) string {
 	if f.aspect == itsStatus {

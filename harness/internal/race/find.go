@@ -147,7 +147,7 @@ func (pl *player) warnEarly() {
 func (pl *player) playPairs(ctx context.Context) (err error) {
 	for err == nil {
 		pl.noteSuspicions()
-		batch := pl.scheduler().nextBatch()
+		batch := pl.scheduler().nextBatch(pl.batchSize)
 		if batch == nil && pl.weighsChance {
 			break
 		}

@@ -93,10 +93,10 @@ type scheduler struct {
 
 // nextBatch returns the next rounds of the first pairs that need any. It takes no further pair whose rounds do not fit,
 // since playBatch would split the batch, and wait for each part.
-func (sc scheduler) nextBatch() (batch []*round) {
+func (sc scheduler) nextBatch(size int) (batch []*round) {
 	for _, p := range sc.pairs {
 		rounds := sc.nextRounds(sc.standingOf(p))
-		if batch != nil && len(batch)+len(rounds) > roundsPerBatch {
+		if batch != nil && len(batch)+len(rounds) > size {
 			break
 		}
 		batch = append(batch, rounds...)
@@ -117,6 +117,11 @@ func (sc scheduler) nextRounds(s standing) []*round {
 		var timed []*round
 		serial, timed = sc.nextTimedRounds(s)
 		concurrent = append(concurrent, timed...)
+	}
+	// A field that all rounds share, such as a user's count of stars, depends on the other pairs in the batch. Only serial
+	// rounds of the same batch can show that it is noise.
+	if len(serial) == 0 && len(concurrent) > 0 && len(concurrent) < roundsPerBatch {
+		serial = sc.distinct(bothOrders(s.calls))
 	}
 	// The two kinds take turns, so that whatever changes with time affects both.
 	var rounds []*round
