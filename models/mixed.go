@@ -484,6 +484,9 @@ func (m *mixture) subject(name string) *spec.Subject {
 		if s.RowClaims != nil {
 			all.RowClaims = m.rowClaims
 		}
+		if s.Traits.StartOver != nil {
+			all.Traits.StartOver = s.Traits.StartOver
+		}
 		all.AlwaysWrites = all.AlwaysWrites || s.AlwaysWrites
 		all.ReadsTimes = all.ReadsTimes || s.ReadsTimes
 		if s.Transactional {

@@ -1,6 +1,7 @@
 package modelprogram
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -199,13 +200,8 @@ func TestHungBatchGetsOneTimeout(t *testing.T) {
 // Each key needs one step at a time, since the next state is known only from the reply.
 func TestKeysShareBatches(t *testing.T) {
 	const keys, putsPerKey = 2 * keysAtOnce, 50
-	var lines strings.Builder
-	for i := range keys * putsPerKey {
-		fmt.Fprintf(&lines, `{"process":0,"f":"put","key":%d,"in":%d,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n",
-			i%keys, i, 2*i, 2*i+1)
-	}
 	f := fake{description: batching, step: putReply}
-	r, err := f.check(t, lines.String(), pipeline.Options{})
+	r, err := f.check(t, keyedPuts(keys, putsPerKey), pipeline.Options{})
 	if err != nil || r.Report.Verdict.Kind != spec.Consistent {
 		t.Fatal(r, err)
 	}
@@ -220,7 +216,7 @@ func TestKeysShareBatches(t *testing.T) {
 		}
 		return putReply(request)
 	}}
-	if _, err := f.check(t, lines.String(), pipeline.Options{}); err == nil || !strings.Contains(err.Error(), "KeyError") {
+	if _, err := f.check(t, keyedPuts(keys, putsPerKey), pipeline.Options{}); err == nil || !strings.Contains(err.Error(), "KeyError") {
 		t.Errorf("a crash gives %v", err)
 	}
 }
@@ -251,5 +247,104 @@ func TestSlowBatchOfSeveralKeysIsInterrupted(t *testing.T) {
 	wg.Wait()
 	if err := p.Settle(); err != nil {
 		t.Error(err)
+	}
+}
+
+// keyedPuts returns a history in which the keys take turns. The input of each put is its line number.
+func keyedPuts(keys, putsPerKey int) string {
+	var lines strings.Builder
+	for i := range keys * putsPerKey {
+		fmt.Fprintf(&lines, `{"process":0,"f":"put","key":%d,"in":%d,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n",
+			i%keys, i+2, 2*i, 2*i+1)
+	}
+	return lines.String()
+}
+
+func TestSharedBatchDoesNotTimeOutACorrectProgram(t *testing.T) {
+	t.Setenv(TimeoutVariable, "1s")
+	batches := 0
+	f := fake{description: batching, step: func(request string) string {
+		if strings.Contains(request, `"batch"`) {
+			batches++
+			return "" // as if its steps together took too long
+		}
+		return putReply(request)
+	}}
+	r, err := f.check(t, keyedPuts(keysAtOnce, 50), pipeline.Options{})
+	if err != nil || r.Report.Verdict.Kind != spec.Consistent || batches != 1 {
+		t.Errorf("got the error %v after %d batches", err, batches)
+	}
+}
+
+func TestCrashIsReportedAsWithOneWorker(t *testing.T) {
+	for _, description := range []string{batching, plain} {
+		var want string
+		for _, workers := range []int{1, 0, 2, keysAtOnce} {
+			f := fake{description: description, step: func(request string) string {
+				if strings.Contains(request, `"in":329}`) {
+					return crash
+				}
+				return putReply(request)
+			}}
+			var o pipeline.Options
+			o.Engine.Workers = workers
+			_, err := f.check(t, keyedPuts(keysAtOnce, 50), o)
+			want = cmp.Or(want, fmt.Sprint(err))
+			if got := fmt.Sprint(err); got != want || !strings.Contains(got, "h.jsonl:329") {
+				t.Errorf("%s with %d workers: got %s\nwant %s", description, workers, got, want)
+			}
+		}
+	}
+}
+
+func TestFailFastIgnoresACrashInALaterKey(t *testing.T) {
+	for _, description := range []string{batching, plain} {
+		f := fake{description: description, step: func(request string) string {
+			if strings.Contains(request, `"in":9}`) { // the first put of key 7
+				return crash
+			}
+			return strings.ReplaceAll(putReply(request), "[786]", "[]") // the last put of key 0
+		}}
+		var o pipeline.Options
+		o.Engine.Workers = keysAtOnce
+		o.Engine.FailFast = true
+		r, err := f.check(t, keyedPuts(keysAtOnce, 50), o)
+		if err != nil || r.Report.Verdict.Kind != spec.Violation {
+			t.Errorf("%s: got no violation, and the error %v", description, err)
+		}
+	}
+}
+
+func TestProgramStartsOverOnceAndNotAfterClose(t *testing.T) {
+	p := (&fake{description: batching, step: replies(crash)}).running(t)
+	for _, want := range []bool{true, false} {
+		m, moves := puts(t.Context(), t, p, 2)
+		spec.Prefetcher(m)(moves)
+		if got := p.startOver(); got != want {
+			t.Errorf("startOver is %v", got)
+		}
+	}
+	p, err := (&fake{description: plain}).connect(t)
+	if err != nil || p.Close() != nil || p.startOver() {
+		t.Error("a closed program starts over", err)
+	}
+}
+
+func TestProgramInAMixStartsOver(t *testing.T) {
+	p := (&fake{description: batching, step: func(request string) string {
+		if strings.Contains(request, `"batch"`) {
+			return crash
+		}
+		return putReply(request)
+	}}).running(t)
+	h, err := history.ParseNative(t.Context(), "h.jsonl", `{"pinyon":"history","version":1}`+"\n"+keyedPuts(keysAtOnce, 50))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var o pipeline.Options
+	o.Engine.Workers = keysAtOnce
+	o.Definitions.Model = models.Mixed(models.Rule{Pattern: "1*", Model: p.Entry()}, models.Rule{Pattern: "*", Model: p.Entry()})
+	if r, err := pipeline.Raw(t.Context(), h, o); err != nil || r.Report.Verdict.Kind != spec.Consistent {
+		t.Error(r, err)
 	}
 }

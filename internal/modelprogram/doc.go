@@ -10,7 +10,7 @@
 // which every check calls before it gives a verdict.
 //
 // A slow step is interrupted by killing the program. That is no failure, and the next request starts it again.
-// Nor is it a failure if the program breaks down in a step that only an explanation has asked for.
+// Nor is a breakdown in a step that only an explanation has asked for, or one that startOver forgives.
 //
 // Read program.go first, which asks for steps and remembers the answers.
 //

@@ -27,7 +27,7 @@ func (p *Program) Entry() models.Entry {
 		Name:    p.Name(),
 		Doc:     "The model of the program " + p.command + ".",
 		Initial: p.describeInitial(),
-		Traits:  traits.Of{Settle: p.Settle, AcceptsEditedStates: p.acceptsEditedStates},
+		Traits:  traits.Of{Settle: p.Settle, StartOver: p.startOver, AcceptsEditedStates: p.acceptsEditedStates},
 		Bind:    p.bind,
 	}
 }
@@ -120,8 +120,7 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	if err != nil {
 		return nil, err
 	}
-	s.Traits.Settle = p.Settle
-	s.Traits.AcceptsEditedStates = p.acceptsEditedStates
+	s.Traits = p.Entry().Traits
 	if p.keys == sharedKeys {
 		s.Traits.SharedStateWork = stateBytes.Load // a byte takes about one unit on its way there and back
 	}

@@ -53,7 +53,8 @@ type Program struct {
 	describeTime time.Duration
 	failure      error // how the program broke the protocol, or nil
 	// isReliedOn says that a verdict may rest on an answer that was used since the last call of Settle.
-	isReliedOn bool
+	isReliedOn   bool
+	mayStartOver bool // startOver can still undo a failure; keys share batches only while it can
 }
 
 // Connect asks a process to describe its model. command is its command line, for messages. With debug, Settle asks
@@ -65,7 +66,7 @@ func Connect(process Process, command string, debug bool) (*Program, error) {
 		process.Stop()
 		return nil, errs.In(errs.ErrOptions, err)
 	}
-	p := &Program{command: command, debug: debug, timeout: timeout}
+	p := &Program{command: command, debug: debug, timeout: timeout, mayStartOver: process.Restart != nil}
 	p.description, err = p.open(context.Background(), process)
 	if err != nil {
 		return nil, p.Close()
@@ -101,6 +102,7 @@ func (p *Program) Close() error {
 	err := p.Settle()
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	p.mayStartOver = false
 	close(p.connection.closed)
 	p.connection.stop()
 	if p.failure == nil {
@@ -159,7 +161,7 @@ func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a *answer
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	a, known := p.lookUp(step)
-	if !known && p.takesBatches && p.callers.Load() > 1 {
+	if !known && p.takesBatches && p.mayStartOver && p.callers.Load() > 1 {
 		p.askTogether(ctx, step)
 		a, known = p.lookUp(step)
 	}

@@ -104,6 +104,21 @@ func (p *Program) forgive() {
 	}
 }
 
+// startOver forgives the first failure, for a check that will be repeated with one worker.
+func (p *Program) startOver() bool {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.failure == nil || !p.mayStartOver {
+		return false
+	}
+	p.mayStartOver = false
+	p.isReliedOn = true // by any other check, whose requests must then be settled
+	p.forgive()
+	clear(p.recent) // a stray reply may have shifted the answers
+	p.older = nil
+	return true
+}
+
 // restartIfKilled replaces a process whose step was interrupted. A verdict may still rest on its unsettled answers,
 // as on a violation of another key. So the new process gets those requests too, and is settled in place of the old.
 func (p *Program) restartIfKilled(ctx context.Context) error {

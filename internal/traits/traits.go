@@ -15,6 +15,8 @@ type Of struct {
 	// Settle is set for a model that is a program. It must be called before a verdict is given, and returns an error
 	// if the program's answers cannot be trusted.
 	Settle func() error
+	// StartOver, if set, reports whether a program has broken down, and will be started again for a second check.
+	StartOver func() bool
 	// Reads names the operations that a program declares to change nothing, whatever they return.
 	Reads []string
 	// SharedStateWork is set in the Subject of a program with shared keys. It returns the work of passing whole states to

@@ -73,12 +73,21 @@ type progress struct {
 
 // CheckSubject builds the question, lets the strategies answer it, and returns the verdict of the gate.
 func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Options) (v *spec.Verdict, err error) {
+	started := time.Now()
 	defer func() {
 		if r := recover(); r != nil {
 			v, err = nil, question.PanicError(s, r)
 		}
+		// A program's breakdown ends all keys that are under way, and the size of their shared batch may have caused it.
+		if s.Traits.StartOver != nil && o.Workers != 1 && len(s.View.KeyName) > 1 && s.Traits.StartOver() {
+			o.Workers = 1
+			if o.Timeout >= 0 {
+				o.Timeout = max(WithDefaults(o).Timeout-time.Since(started), time.Nanosecond)
+			}
+			v, err = CheckSubject(ctx, s, level, o)
+		}
 	}()
-	c := &checker{opts: WithDefaults(o), started: time.Now(), progress: &progress{}}
+	c := &checker{opts: WithDefaults(o), started: started, progress: &progress{}}
 	if o.Workers <= 0 {
 		c.opts.Workers = max(c.opts.Workers, s.Traits.KeysAtOnce)
 	}
