@@ -5,35 +5,41 @@ package redact
 
 import (
 	"regexp"
+	"strings"
 
 	"pinyon/internal/lazyregexp"
 )
 
 // gap matches what separates a flag from its value, in a command line or in a list of quoted arguments.
-const gap = `(?:\s+|["'], *)`
+const gap = `(?:\s+|\\?["'],? *)`
 
-// restOfPort completes the flag -port, which an adapter may have that is named after its store.
-const restOfPort = `ort[= ]\d`
+// A clientFamily has the patterns of the programs' names, and of the flag with its password.
+type clientFamily struct{ program, flag func() *regexp.Regexp }
 
-// clientPasswords has a pattern for each family of clients. They are searched apart, so that no match covers another.
-var clientPasswords = []func() *regexp.Regexp{
+var clientFamilies = []clientFamily{
 	// In a list such as ['mysql', '-p', 'shop'], the quote after -p begins no password.
-	clientPattern(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+restOfPort+`|`+namedValue+`)`),
-	clientPattern(`(?:mongo|cqlsh|sshpass)[\w.-]*`, `-p(?:`+restOfPort+`|`+gap+`?`+namedValue+`)`),
-	clientPattern(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a`+gap+namedValue),
+	newClientFamily(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+namedValue+`)`),
+	newClientFamily(`(?:mongo[a-z]*|cqlsh|sshpass)(?:\.exe)?`, `-p`+gap+`?`+namedValue),
+	newClientFamily(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a`+gap+namedValue),
 }
 
-// clientPattern matches a command from the name of its program to one of its arguments.
-func clientPattern(program, argument string) func() *regexp.Regexp {
-	// A command ends with its line, or at an operator of the shell that is not in quotes.
-	const otherArguments = `[\s"'](?:(?:[^\n;|&]|\\\n|'[^'\n]*'|"[^"\n]*")*?[\s"'])??`
-	return lazyregexp.New(`(?:^|[^\w-])` + program + otherArguments + argument)
+func newClientFamily(program, flag string) clientFamily {
+	return clientFamily{lazyregexp.New(`(?:^|[^\w-])` + program + `[\s"'\\]`), lazyregexp.New(`(?:^|[\s"'])` + flag)}
 }
 
-// findClientPasswords returns the passwords in the commands of those clients.
+// findClientPasswords returns the value of each such flag that follows the name of a client. It does not try to tell
+// where that command ends, since errors often print arguments without their quotes.
 func findClientPasswords(text string) (matches []match) {
-	for _, pattern := range clientPasswords {
-		matches = append(matches, findWith(pattern(), text)...)
+	for _, family := range clientFamilies {
+		for _, name := range family.program().FindAllStringIndex(text, -1) {
+			if strings.Contains(text[name[0]:name[1]], "adapter") { // it is named after its store, but has its own flags
+				continue
+			}
+			for _, m := range findWith(family.flag(), text[name[1]:]) {
+				matches = append(matches, match{start: name[1] + m.start, end: name[1] + m.end})
+			}
+			break
+		}
 	}
 	return matches
 }

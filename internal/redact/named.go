@@ -19,7 +19,7 @@ const (
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
 	// listedValue matches a quoted argument that is not a long flag.
-	listedValue = `(?:'(-?[^'-][^']*)'|"(-?[^"-][^"]*)")`
+	listedValue = `(?:'(-?[^'-][^']*)'|\\?"(-?[^"-][^"]*?)\\?")`
 	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
 	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
@@ -30,7 +30,7 @@ var (
 		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
 		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
 		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
-		`["']--?` + secretName + `["'], *` + listedValue,             // ['--password', 'X']
+		`["']--?` + secretName + `\\?["'],? *` + listedValue,         // ['--password', 'X']
 		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
 		`:` + secretName + ` +` + fieldValue,                         // a field of EDN
 		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,                  // a field of a struct, as Go prints it
