@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -346,5 +347,33 @@ func TestProgramInAMixStartsOver(t *testing.T) {
 	o.Definitions.Model = models.Mixed(models.Rule{Pattern: "1*", Model: p.Entry()}, models.Rule{Pattern: "*", Model: p.Entry()})
 	if r, err := pipeline.Raw(t.Context(), h, o); err != nil || r.Report.Verdict.Kind != spec.Consistent {
 		t.Error(r, err)
+	}
+}
+
+// A stray reply may have shifted the answers on which an earlier verdict rests.
+func TestAnAnswerMustSurviveARestart(t *testing.T) {
+	requests := 0
+	p, err := (&fake{description: plain, step: func(request string) string {
+		requests++
+		switch requests {
+		case 1:
+			return putReply(request)
+		case 2:
+			return crash
+		}
+		return regexp.MustCompile(`\[\d+\]`).ReplaceAllString(putReply(request), "[]")
+	}}).connect(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, moves := puts(t.Context(), t, p, 2)
+	m.Step(moves[0].State, moves[0].Op)
+	p.unsettledSince = time.Now().Add(time.Hour) // so that the answer stays unsettled on a slow machine too
+	spec.Speculate(func() { m.Step(moves[1].State, moves[1].Op) })
+	if !p.startOver() {
+		t.Fatal("the program did not start over")
+	}
+	if err := p.Close(); err == nil || !strings.Contains(err.Error(), "answered this step differently after a restart") {
+		t.Error(err)
 	}
 }

@@ -9,6 +9,7 @@ package modelprogram
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,8 +137,15 @@ func (p *Program) restartIfKilled(ctx context.Context) error {
 		return err
 	}
 	for _, batch := range p.unsettled {
+		before := slices.Clone(batch)
 		if err := p.ask(ctx, batch); err != nil {
 			return err
+		}
+		for i, q := range before { // the states are not compared, since each process may write them in its own way
+			if now := batch[i].answer; now.out != q.answer.out || (len(now.next) == 0) != (len(q.answer.next) == 0) {
+				return p.fail(q.request, errors.New("answered this step differently after a restart; write exactly one "+
+					"reply to each request, and let it depend only on that request"))
+			}
 		}
 	}
 	return nil
