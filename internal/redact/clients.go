@@ -10,8 +10,8 @@ import (
 	"pinyon/internal/lazyregexp"
 )
 
-// gap matches what separates a flag from its value, in a command line or in a list of quoted arguments.
-const gap = `(?:\s+|\\?["'],? *)`
+// gap matches what separates a flag from its value, in a command line or in a list of arguments.
+const gap = `(?:\\?["'])?(?:,\s*|\s+)`
 
 // A clientFamily has the patterns of the programs' names, and of the flag with its password.
 type clientFamily struct{ program, flag func() *regexp.Regexp }
@@ -19,12 +19,12 @@ type clientFamily struct{ program, flag func() *regexp.Regexp }
 var clientFamilies = []clientFamily{
 	// In a list such as ['mysql', '-p', 'shop'], the quote after -p begins no password.
 	newClientFamily(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+namedValue+`)`),
-	newClientFamily(`(?:mongo[a-z]*|cqlsh|sshpass)(?:\.exe)?`, `-p`+gap+`?`+namedValue),
+	newClientFamily(`(?:mongo(?:\.exe)?|(?:mongo[a-z]+|cqlsh|sshpass)[\w.-]*)`, `-p(?:`+gap+`)?`+namedValue),
 	newClientFamily(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a`+gap+namedValue),
 }
 
 func newClientFamily(program, flag string) clientFamily {
-	return clientFamily{lazyregexp.New(`(?:^|[^\w-])` + program + `[\s"'\\]`), lazyregexp.New(`(?:^|[\s"'])` + flag)}
+	return clientFamily{lazyregexp.New(`(?:^|[^\w-])` + program + `[\s"',\\]`), lazyregexp.New(`(?:^|[\s"'])` + flag)}
 }
 
 // findClientPasswords returns the value of each such flag that follows the name of a client. It does not try to tell

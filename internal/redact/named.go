@@ -28,9 +28,9 @@ var (
 	// namedSecret matches a secret with what names it.
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
 		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
+		`(?:^|[\s"'=])--?` + secretName + `,?\s+` + separateValue,    // --password X
 		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
-		`["']--?` + secretName + `\\?["'],? *` + listedValue,         // ['--password', 'X']
+		`["']--?` + secretName + gap + listedValue,                   // ['--password', 'X']
 		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
 		`:` + secretName + ` +` + fieldValue,                         // a field of EDN
 		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,                  // a field of a struct, as Go prints it
