@@ -141,8 +141,10 @@ func (p *Program) restartIfKilled(ctx context.Context) error {
 		if err := p.ask(ctx, batch); err != nil {
 			return err
 		}
-		for i, q := range before { // the states are not compared, since each process may write them in its own way
-			if now := batch[i].answer; now.out != q.answer.out || (len(now.next) == 0) != (len(q.answer.next) == 0) {
+		// Each process may write a state in its own way, and ask for keys in its own order.
+		for i, q := range before {
+			was, now := q.answer, batch[i].answer
+			if !was.needsKeys() && !now.needsKeys() && (now.out != was.out || (len(now.next) == 0) != (len(was.next) == 0)) {
 				return p.fail(q.request, errors.New("answered this step differently after a restart; write exactly one "+
 					"reply to each request, and let it depend only on that request"))
 			}
