@@ -22,9 +22,7 @@ import (
 
 // An effect is what is wrong with what a write does to the data of its round.
 type effect struct {
-	hidden    []field         // it replaces their values, but they are noise
-	shared    []field         // its job seems to decide them, but the writes of other rounds do
-	left      []ignoredValues // after the calls of each probe
+	hidden    []field // it replaces their values, but they are noise
 	isMissing bool
 }
 
@@ -40,8 +38,7 @@ func (pl *player) probeWrites(ctx context.Context) (err error) {
 	// And a field with the time of day may have moved on during the calls, which hardly happens twice.
 	for _, write := range pl.writes() {
 		mixed := pl.effects[write]
-		ofJob := pl.fieldsThatJobDecides(write)
-		if mixed.hidden == nil && ofJob == nil {
+		if mixed.hidden == nil {
 			continue
 		}
 		again, err := pl.effectsOf(ctx, []string{write})
@@ -51,18 +48,10 @@ func (pl *player) probeWrites(ctx context.Context) (err error) {
 		alone := again[write]
 		pl.effects[write] = effect{
 			hidden:    commonFields(mixed.hidden, alone.hidden),
-			shared:    algo.Filter(ofJob, func(f field) bool { return dependsOnOtherWrites(f, mixed, alone) }),
 			isMissing: mixed.isMissing || alone.isMissing,
 		}
 	}
 	return nil
-}
-
-// dependsOnOtherWrites reports whether a field has one value in all probes of a write by itself, and that value in no probe
-// among other writes. A job that races would scatter its values over both.
-func dependsOnOtherWrites(f field, mixed, alone effect) bool {
-	isAsAlone := func(values ignoredValues) bool { return slices.Equal(values[f], alone.left[0][f]) }
-	return algo.All(alone.left, isAsAlone) && !slices.ContainsFunc(mixed.left, isAsAlone)
 }
 
 // effectsOf probes each of the writes probesPerWrite times.
@@ -77,7 +66,6 @@ func (pl *player) effectsOf(ctx context.Context, writes []string) (map[string]ef
 			earlier, isKnown := effects[write]
 			effects[write] = effect{
 				hidden:    sortedFields(slices.Concat(earlier.hidden, found[i].hidden)),
-				left:      append(earlier.left, found[i].left...),
 				isMissing: found[i].isMissing && (earlier.isMissing || !isKnown),
 			}
 		}
@@ -124,8 +112,7 @@ func (pl *player) probe(ctx context.Context, writes []string) (effects []effect,
 			touched, replaced := ignoredChanges(before[i], after[i], moving)
 			// The second of two calls may rightly undo the first.
 			looksIdle := len(r.Calls) == 1 && slices.EqualFunc(before[i], after[i], pl.areSame)
-			left := []ignoredValues{ignoredValuesOf(after[i])}
-			effects = append(effects, effect{hidden: replaced, left: left, isMissing: looksIdle && touched == nil})
+			effects = append(effects, effect{hidden: replaced, isMissing: looksIdle && touched == nil})
 			isSettled = isSettled && replaced == nil && (!looksIdle || touched == nil)
 		}
 		if isSettled || read == rereads {
@@ -286,7 +273,7 @@ func (rp reporter) warningsOfEffects() (warnings []spec.Remark) {
 			warnings = append(warnings, remark.FieldsIgnored.Warning(brief, fmt.Sprintf("%s, since even serial rounds commit %s "+
 				"more or less often. If it does not matter, add --ignore-table %s", brief, s.Text, phrase.ShellWord(tableOf(s)))))
 		}
-		if fields := algo.Minus(rp.fieldsThatJobDecides(write), rp.effects[write].shared); len(fields) > 0 {
+		if fields := rp.fieldsThatJobDecides(write); fields != nil {
 			warn("the job of "+write+" may race with it ("+names(fields)+")", ". That varies even between serial rounds, "+
 				"and so was ignored. See whether the job can start before the write has committed")
 		} else if fields := rp.effects[write].hidden; len(fields) > 0 {
