@@ -13,14 +13,17 @@ import (
 // gap matches what separates a flag from its value, in a command line or in a list of arguments.
 const gap = `(?:\\?["'])?(?:,\s*|\s+)`
 
+// clientValue is a namedValue that may lack its closing quote, since errors shorten commands.
+const clientValue = `(?:` + namedValue + `|["']([^\s"']+))`
+
 // A clientFamily has the patterns of the programs' names, and of the flag with its password.
 type clientFamily struct{ program, flag func() *regexp.Regexp }
 
 var clientFamilies = []clientFamily{
 	// In a list such as ['mysql', '-p', 'shop'], the quote after -p begins no password.
-	newClientFamily(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+namedValue+`)`),
-	newClientFamily(`(?:mongo(?:\.exe)?|(?:mongo[a-z]+|cqlsh|sshpass)[\w.-]*)`, `-p(?:`+gap+`)?`+namedValue),
-	newClientFamily(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a`+gap+namedValue),
+	newClientFamily(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+clientValue+`)`),
+	newClientFamily(`(?:mongo(?:\.exe)?|(?:mongo[a-z]+|cqlsh|sshpass)[\w.-]*)`, `-p(?:`+gap+`)?`+clientValue),
+	newClientFamily(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a(?:`+gap+`|\b)`+clientValue),
 }
 
 func newClientFamily(program, flag string) clientFamily {

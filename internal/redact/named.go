@@ -19,7 +19,7 @@ const (
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
 	// listedValue matches a quoted argument that is not a long flag.
-	listedValue = `(?:'(-?[^'-][^']*)'|\\?"(-?[^"-][^"]*?)\\?")`
+	listedValue = `(?:'(-?[^'-][^']*)'|"(-?[^"-](?:\\.|[^"\\])*)"|\\"(-?[^"-][^"]*?)\\")`
 	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
 	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
@@ -28,7 +28,7 @@ var (
 	// namedSecret matches a secret with what names it.
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
 		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `,?\s+` + separateValue,    // --password X
+		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
 		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
 		`["']--?` + secretName + gap + listedValue,                   // ['--password', 'X']
 		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
@@ -38,7 +38,10 @@ var (
 		`\bauthorization: *\w+ ` + namedValue,                        // an HTTP header
 		`:(\S+)@(?:tcp|unix)\(`,                                      // an address for Go's MySQL driver
 	}, "|"))
-	// namedHints has a part of each match of namedSecret and clientPasswords, in lower case.
+	// bareListSecret matches one in a list without quotes, as Java prints it. It is searched apart, since the next item may
+	// be no value, but the name of another secret.
+	bareListSecret = lazyregexp.New(`(?i)(?:\[|, )--?` + secretName + `, ` + separateValue)
+	// namedHints has a part of each match of those two and of clientFamilies, in lower case.
 	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-p", "-a", "@tcp(", "@unix("}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
@@ -60,7 +63,7 @@ func findNamed(text string) []match {
 	if !slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) }) {
 		return nil // this test is far cheaper than the pattern
 	}
-	return append(findWith(namedSecret(), text), findClientPasswords(text)...)
+	return slices.Concat(findWith(namedSecret(), text), findWith(bareListSecret(), text), findClientPasswords(text))
 }
 
 // findWith returns the secrets that a pattern finds. The group that takes part in a match, if any, is the secret.
