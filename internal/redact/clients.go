@@ -1,48 +1,41 @@
 package redact
 
-// This file finds the passwords that some clients take after one letter, as in "mysql -pX". In other programs, the same
+// This file knows the clients that take a password after one letter, as in "mysql -pX". In other programs, the same
 // letter may stand for a port.
 
 import (
 	"regexp"
-	"strings"
 
 	"pinyon/internal/lazyregexp"
 )
 
-// gap matches what separates a flag from its value, in a command line or in a list of arguments.
-const gap = `(?:\\?["'])?(?:,\s*|\s+)`
-
-// clientValue is a namedValue that may lack its closing quote, since errors shorten commands.
-const clientValue = `(?:` + namedValue + `|["']([^\s"']+))`
-
-// A clientFamily has the patterns of the programs' names, and of the flag with its password.
+// A clientFamily has the patterns of the programs' names, and of the flag as in secretStarts.
 type clientFamily struct{ program, flag func() *regexp.Regexp }
 
+// mysqlTools are the ends of the names of the tools that come with MySQL and MariaDB.
+const mysqlTools = `(?:admin|backup|binlog|check|dump|import|pump|sh|show|slap|upgrade)`
+
 var clientFamilies = []clientFamily{
-	// In a list such as ['mysql', '-p', 'shop'], the quote after -p begins no password.
-	newClientFamily(`(?:mysql|mariadb)[\w.-]*`, `-p(?:["'], *["']|`+clientValue+`)`),
-	newClientFamily(`(?:mongo(?:\.exe)?|(?:mongo[a-z]+|cqlsh|sshpass)[\w.-]*)`, `-p(?:`+gap+`)?`+clientValue),
-	newClientFamily(`(?:redis|valkey)-(?:cli|benchmark)[\w.-]*`, `-a(?:`+gap+`|\b)`+clientValue),
+	newClientFamily(`(?:mysql|mariadb|maria)(?:[-_]?`+mysqlTools+`)?\d*`, `-p()\S`), // after a space comes a database
+	newClientFamily(`(?:mongo(?:sh|dump|export|files|import|restore|stat|top)?|cqlsh|sshpass)`, `-p *()`),
+	newClientFamily(`(?:redis|valkey)\d*-(?:cli|benchmark)`, `-a\b *()`),
 }
 
 func newClientFamily(program, flag string) clientFamily {
-	return clientFamily{lazyregexp.New(`(?:^|[^\w-])` + program + `[\s"',\\]`), lazyregexp.New(`(?:^|[\s"'])` + flag)}
+	const versionOrExtension, end = `(?:-\d+|-?\d*\.[\w.]+)?`, `()(?:[^\w:/-]|:[^/])` // mysql://h and mysql/x are no programs
+	return clientFamily{
+		program: lazyregexp.New(wordStart + program + versionOrExtension + end),
+		flag:    lazyregexp.New(wordStart + flag),
+	}
 }
 
 // findClientPasswords returns the value of each such flag that follows the name of a client. It does not try to tell
 // where that command ends, since errors often print arguments without their quotes.
-func findClientPasswords(text string) (matches []match) {
+func findClientPasswords(text string) (values []namedValue) {
 	for _, family := range clientFamilies {
-		for _, name := range family.program().FindAllStringIndex(text, -1) {
-			if strings.Contains(text[name[0]:name[1]], "adapter") { // it is named after its store, but has its own flags
-				continue
-			}
-			for _, m := range findWith(family.flag(), text[name[1]:]) {
-				matches = append(matches, match{start: name[1] + m.start, end: name[1] + m.end})
-			}
-			break
+		if name := family.program().FindStringSubmatchIndex(text); name != nil {
+			values = append(values, findAfter(family.flag(), text, name[2])...)
 		}
 	}
-	return matches
+	return values
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -15,33 +16,39 @@ const (
 	// counts, so that --password-file and --max-tokens do not match.
 	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|(?:api|access|secret)[-_.]?key)` +
 		`|(?:[\w.-]*[-_.]|require|master|db|pg)?(?:pass|pw|auth))`
-	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
-	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
-	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
-	// listedValue matches a quoted argument that is not a long flag.
-	listedValue = `(?:'(-?[^'-][^']*)'|"(-?[^"-](?:\\.|[^"\\])*)"|\\"(-?[^"-][^"]*?)\\")`
+	// escapedGap matches a character as a quoted string spells it. What follows is a new word, although a letter precedes it.
+	escapedGap = `\\[nt]|\\u[[:xdigit:]]{4}`
+	// wordStart matches what precedes a flag or the name of a program.
+	wordStart = `(?:^|[^\w-]|` + escapedGap + `)`
 	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
 	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
 
 var (
-	// namedSecret matches a secret with what names it.
-	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
-		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
-		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
-		`["']--?` + secretName + gap + listedValue,                   // ['--password', 'X']
-		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
-		`:` + secretName + ` +` + fieldValue,                         // a field of EDN
-		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,                  // a field of a struct, as Go prints it
-		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue,        // as curl takes it
-		`\bauthorization: *\w+ ` + namedValue,                        // an HTTP header
-		`:(\S+)@(?:tcp|unix)\(`,                                      // an address for Go's MySQL driver
+	// secretField matches a secret in a notation that says where it ends. The group that takes part is the secret.
+	secretField = lazyregexp.New(`(?i)` + strings.Join([]string{
+		`"` + secretName + `\\?" *: *` + fieldValue, // JSON
+		`:` + secretName + ` +` + fieldValue,        // EDN
+		`(?:^|[\s{])` + secretName + `:([^\s}]+)`,   // a struct, as Go prints it
+		`\bauthorization: *\w+ ([^\s"']+)`,          // an HTTP header
+		`:(\S+)@(?:tcp|unix)\(`,                     // an address for Go's MySQL driver
 	}, "|"))
-	// bareListSecret matches one in a list without quotes, as Java prints it. It is searched apart, since the next item may
-	// be no value, but the name of another secret.
-	bareListSecret = lazyregexp.New(`(?i)(?:\[|, )--?` + secretName + `, ` + separateValue)
-	// namedHints has a part of each match of those two and of clientFamilies, in lower case.
+	// secretStarts match what announces a secret in a command, which an error may print in any notation. The empty
+	// group marks where the value begins. The patterns are searched apart, since their matches may overlap.
+	secretStarts = []func() *regexp.Regexp{
+		lazyregexp.New(`(?i)(?:^|[^\w.?&-]|` + escapedGap + `)` + secretName + `=()\S`),              // but not in the query of a URL
+		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=-])()`),        // --password X
+		lazyregexp.New(wordStart + `(?:-u|--user)(?:\W|` + escapedGap + `)+[^\s:]+:()\S`),            // as curl takes it
+		lazyregexp.New(`(?i)(?:'` + secretName + `'|"` + secretName + `\\\\+") *(?::|=>) *[\\"']()`), // any other field
+	}
+	// shellWord matches a plain or quoted word at the start of a text, if a space or the end follows it, perhaps after
+	// the punctuation that closes a quotation. The group that takes part is the word.
+	shellWord = lazyregexp.New(`^(?:'([^']*)'|"([^"\\]*)"|([^\s"'\\]*[\w*][^\s"'\\]*))["']*[,:;.)\]}]*(?:\s|$)`)
+	// endsAsInShell matches a name that is joined to its value as in a shell.
+	endsAsInShell = lazyregexp.New(`[\w =:]$`)
+	// firstWord matches a text up to the end of its first word, which is the group.
+	firstWord = lazyregexp.New(`^(?:\\[nt]|[\s"',\\])*([^\s"',\\]*)`)
+	// namedHints has a part of each match of secretField, secretStarts and clientFamilies, in lower case.
 	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-p", "-a", "@tcp(", "@unix("}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
@@ -57,32 +64,93 @@ func isNamedSecret(name, value string) bool {
 		(isUnusual(value) || !vagueName().MatchString(name))
 }
 
+// A namedValue is the place of a secret that a text names as such.
+type namedValue struct {
+	start, end int
+	// isOpenEnded says that the text does not show where the secret ends, as in a list of arguments or after a stray
+	// quote. Then end is only that of its first word.
+	isOpenEnded bool
+}
+
 // findNamed returns the secrets that a text names as such. They may overlap.
-func findNamed(text string) []match {
+func findNamed(text string) (values []namedValue) {
 	lower := strings.ToLower(text)
 	if !slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) }) {
-		return nil // this test is far cheaper than the pattern
+		return nil // this test is far cheaper than the patterns
 	}
-	return slices.Concat(findWith(namedSecret(), text), findWith(bareListSecret(), text), findClientPasswords(text))
+	for _, at := range secretField().FindAllStringSubmatchIndex(text, -1) {
+		if start, end := groupOf(at); isNamedSecret(text[at[0]:start], text[start:end]) {
+			values = append(values, namedValue{start: start, end: end})
+		}
+	}
+	for _, pattern := range secretStarts {
+		values = append(values, findAfter(pattern(), text, 0)...)
+	}
+	return append(values, findClientPasswords(text)...)
 }
 
-// findWith returns the secrets that a pattern finds. The group that takes part in a match, if any, is the secret.
-func findWith(pattern *regexp.Regexp, text string) (matches []match) {
-	for _, at := range pattern.FindAllStringSubmatchIndex(text, -1) {
-		group := slices.DeleteFunc(at[2:], func(offset int) bool { return offset < 0 })
-		if len(group) == 0 {
+// groupOf returns the place of the one group that took part in a match.
+func groupOf(match []int) (start, end int) {
+	group := slices.DeleteFunc(match[2:], func(offset int) bool { return offset < 0 })
+	return group[0], group[1]
+}
+
+// findAfter returns the secrets that follow the matches of a pattern in text[from:], up to the first open-ended one.
+func findAfter(pattern *regexp.Regexp, text string, from int) (values []namedValue) {
+	searched := 0
+	for _, at := range pattern.FindAllStringSubmatchIndex(text[from:], -1) {
+		start, end := from+at[0], from+at[2]
+		if end <= searched { // the name is a part of the previous value
 			continue
 		}
-		m := match{start: group[0], end: group[1]}
-		if isNamedSecret(text[at[0]:m.start], text[m.start:m.end]) {
-			matches = append(matches, m)
+		value, isSecret := valueAfter(text, start, end)
+		if !isSecret {
+			continue
 		}
+		values = append(values, value)
+		if value.isOpenEnded {
+			break
+		}
+		searched = value.end
 	}
-	return matches
+	return values
 }
 
-// maskNamed replaces the secrets that a text names as such by Mask.
-func maskNamed(text string) string { return mask(text, findNamed(text)) }
+// valueAfter returns what follows the name text[start:end], and whether that is a secret.
+func valueAfter(text string, start, end int) (value namedValue, isSecret bool) {
+	name, rest := text[start:end], text[end:]
+	if !endsAsInShell().MatchString(name) || strings.HasPrefix(rest, ",") || !shellWord().MatchString(rest) {
+		from, to := groupOf(firstWord().FindStringSubmatchIndex(rest))
+		isMissing := strings.Trim(rest, " \t\r\n\"',:;.)]}") == ""
+		isSecret = !isMissing && (isUnusual(rest[from:to]) || !vagueName().MatchString(name))
+		return namedValue{start: end + from, end: end + to, isOpenEnded: true}, isSecret
+	}
+	from, to := groupOf(shellWord().FindStringSubmatchIndex(rest))
+	if strings.HasSuffix(name, " ") && from == 0 && isNextFlag(name, rest[:to]) {
+		return namedValue{}, false
+	}
+	// Within quotes, a space may belong to the secret.
+	isQuoted := strings.ContainsAny(text[max(0, start-1):end], `"'`)
+	return namedValue{start: end + from, end: end + to, isOpenEnded: isQuoted}, isNamedSecret(name, rest[from:to])
+}
+
+// isNextFlag reports whether the word after a flag is another flag. After "--password", "-XYZ" is too long for one.
+func isNextFlag(flag, word string) bool {
+	const longestShortFlag = len("-vv")
+	isLong := func(s string) bool { return strings.HasPrefix(s, "--") }
+	return word[0] == '-' && (isLong(word) || len(word) <= longestShortFlag || !isLong(flag))
+}
+
+// maskNamed replaces the secrets that a text names as such by Mask. One without a clear end takes the rest of the text
+// with it, since no pattern could know every notation.
+func maskNamed(text string) string {
+	return mask(text, algo.Map(findNamed(text), func(value namedValue) match {
+		if value.isOpenEnded {
+			value.end = max(value.end, len(strings.TrimRight(text, "\r\n")))
+		}
+		return match{start: value.start, end: value.end}
+	}))
+}
 
 // namedAmong lists the secrets that the arguments of a program name as such. Unlike findNamed, it knows where an
 // argument with spaces or quotes ends.

@@ -1,7 +1,10 @@
 package redact
 
 import (
+	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -11,7 +14,7 @@ func TestSecretsAreFoundByTheirNames(t *testing.T) {
 		"a --db-password word -v":                                      "a --db-password *** -v",
 		"a -pass 'two words' b":                                        "a -pass '***' b",
 		`a --apiKey="two words" --authToken t0k3n9`:                    `a --apiKey="***" --authToken ***`,
-		`a --secret=two\ words b`:                                      "a --secret=*** b",
+		`a --secret=two\ words b`:                                      "a --secret=***",
 		"env PGPASSWORD=word a":                                        "env PGPASSWORD=*** a",
 		"sh -c 'a --requirepass word' b":                               "sh -c 'a --requirepass ***' b",
 		"a --dsn 'host=db password=word'":                              "a --dsn 'host=db password=***'",
@@ -34,40 +37,78 @@ func TestSecretsAreFoundByTheirNames(t *testing.T) {
 		"exec: mysql -h db --token=t0k3n9 -pword -e x":                 "exec: mysql -h db --token=*** -p*** -e x",
 		"/usr/bin/mariadb-dump -p'two words' shop":                     "/usr/bin/mariadb-dump -p'***' shop",
 		"mysql -pword --password=word":                                 "mysql -p*** --password=***",
-		"Command '['mysql', '-uroot', '-pword']' failed":               "Command '['mysql', '-uroot', '-p***']' failed",
-		`["redis-cli","-a","word"]`:                                    `["redis-cli","-a","***"]`,
-		"['a', '--password', 'word']":                                  "['a', '--password', '***']",
+		"Command '['mysql', '-uroot', '-pword']' failed":               "Command '['mysql', '-uroot', '-p***",
+		`["redis-cli","-a","word"]`:                                    `["redis-cli","-a","***`,
+		"['a', '--password', 'word']":                                  "['a', '--password', '***",
 		"\"mysql\" -e 'begin; end' \\\n-pword":                         "\"mysql\" -e 'begin; end' \\\n-p***",
 		"sshpass -pword ssh h":                                         "sshpass -p*** ssh h",
 		"redis-cli ping && mysql -pword shop && cp -a x y":             "redis-cli ping && mysql -p*** shop && cp -a *** y",
 		"mysql -e 'a' && redis-cli -a word && echo 'b' -pv":            "mysql -e 'a' && redis-cli -a *** && echo 'b' -p***",
 		"mariadb-backup -pword | mongostat -p word | mysql8 -p',word'": "mariadb-backup -p*** | mongostat -p *** | mysql8 -p'***'",
-		"['a', '--auth', '--password', 'word']":                        "['a', '--auth', '--password', '***']",
-		"['a', '--password', '-word']":                                 "['a', '--password', '***']",
+		"['a', '--auth', '--password', 'word']":                        "['a', '--auth', '***",
+		"['a', '--password', '-word']":                                 "['a', '--password', '***",
 		"a -pass '--word'":                                             "a -pass '***'",
 		"mongosh h/db?a=1&b=2 -p word":                                 "mongosh h/db?a=1&b=2 -p ***",
 		"[mysql -e BEGIN; SELECT a || b\n; 2>&1 -pword -x]":            "[mysql -e BEGIN; SELECT a || b\n; 2>&1 -p*** -x]",
 		"mysql -pword;mysql -pword":                                    "mysql -p*** -p***",
-		`["redis-cli" "-a" "word"] ["a" "--password" "word"]`:          `["redis-cli" "-a" "***"] ["a" "--password" "***"]`,
-		`[\"a\",\"--password\",\"word\"]`:                              `[\"a\",\"--password\",\"***\"]`,
+		`["redis-cli" "-a" "word"] ["a" "--password" "word"]`:          `["redis-cli" "-a" "***`,
+		`[\"a\",\"--password\",\"word\"]`:                              `[\"a\",\"--password\",\"***`,
 		`[\"mysql\",\"-pword\"]`:                                       `[\"mysql\",\"-p***`,
 		"sshpass -p'two words' ssh h":                                  "sshpass -p'***' ssh h",
 		"/bin/cqlsh.py h -p word":                                      "/bin/cqlsh.py h -p ***",
 		"mongosh-2.1.1 -p word":                                        "mongosh-2.1.1 -p ***",
-		"[\n 'mongosh',\n '-p',\n 'word',\n '--pw',\n 'word'\n]":       "[\n 'mongosh',\n '-p',\n '***',\n '--pw',\n '***'\n]",
+		"[\n 'mongosh',\n '-p',\n 'word',\n '--pw',\n 'word'\n]":       "[\n 'mongosh',\n '-p',\n '***",
 		"[mysql, -uroot, -pword]":                                      "[mysql, -uroot, -p***",
-		"[redis-cli, -a, word, --password, word]":                      "[redis-cli, -a, *** --password, ***",
+		"[redis-cli, -a, word, --password, word]":                      "[redis-cli, -a, ***",
 		"ran with --auth, password='word'":                             "ran with --auth, password='***'",
-		"[a, --auth, PGPASSWORD='word']":                               "[a, --auth, ***'***']",
+		"[a, --auth, PGPASSWORD='word']":                               "[a, --auth, ***",
 		"sshpass -p'word...":                                           "sshpass -p'***",
 		"redis-cli -a'word' ping":                                      "redis-cli -a'***' ping",
-		`["a","--password","wo\"rd"]`:                                  `["a","--password","***"]`,
+		`["a","--password","wo\"rd"]`:                                  `["a","--password","***`,
 		"mongosh -u ann -p word":                                       "mongosh -u ann -p ***",
 		"redis-cli -p 6379 -a word ping":                               "redis-cli -p 6379 -a *** ping",
+		`cannot start "a --password=word": no such file`:               `cannot start "a --password=***": no such file`,
+		"['a', '--password=two words'] failed\n":                       "['a', '--password=***\n",
+		"{'user': 'a', 'password': 'word'}":                            "{'user': 'a', 'password': '***",
+		"missing --password, please give one":                          "missing --password, ***", // Java prints a list in this way
+		"['mysql', '-p', 'shop']":                                      "['mysql', '-p', '***",
 		"a --password 123456":                                          "a --password ***",
 	} {
 		if got := Command(text); got != want || Command(got) != got {
 			t.Errorf("%q became %q, and then %q; want %q", text, got, Command(got), want)
+		}
+	}
+}
+
+// Errors print arguments in any notation, and a password may have any character.
+func TestNoPartOfAPasswordShowsInAnyNotation(t *testing.T) {
+	inJSON := func(v any) string { text, _ := json.Marshal(v); return string(text) }
+	indented := func(v any) string { text, _ := json.MarshalIndent(v, "", "  "); return string(text) }
+	joined := func(before, between, after string) func([]string) string {
+		return func(words []string) string { return before + strings.Join(words, between) + after }
+	}
+	notations := []func([]string) string{
+		joined("", " ", ""), joined("", ",", ""), joined("[", ", ", "]"), joined("['", "', '", "']"), joined("", "\t", ""),
+		joined("- ", "\n- ", "\n"), joined("- ", " - ", ""), joined("", " \\\n  ", ""), joined("", "\n", ""),
+		joined("", "|", ""), joined("`", "` `", "`"), joined("<a>", "</a><a>", "</a>"),
+		func(words []string) string { return fmt.Sprintf("%q", words) },
+		func(words []string) string { return inJSON(words) },
+		func(words []string) string { return indented(words) },
+	}
+	commands := []string{"a --password X", "a --password=X", "env PGPASSWORD=X a", "mysql -pX", "mysql: -pX", "mysqldump.exe -pX",
+		"mongo3.6 -p X", "mongo-4.4 -p X", "mongo.sh -p X", "redis-cli -a X", "curl -u ann:X", "a --auth --pw X"}
+	for _, password := range []string{"Zq8vT3mK", `Zq8v"T3mK`, "Zq8v'T3mK", `Zq8v\T3mK`, "Zq8v,T3mK", "'Zq8vT3mK"} {
+		for _, command := range commands {
+			words := strings.Fields(strings.Replace(command, "X", password, 1) + " -h db")
+			for _, write := range notations {
+				plain := "failed: " + write(words)
+				for _, text := range []string{plain, inJSON(plain), inJSON(inJSON(plain))} {
+					got := Recorded(text)
+					if strings.Contains(got, "Zq8v") || strings.Contains(got, "T3mK") || Recorded(got) != got {
+						t.Errorf("%s became %s, and then %s", text, got, Recorded(got))
+					}
+				}
+			}
 		}
 	}
 }
@@ -77,10 +118,10 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
 		"psql --password -h db",
-		"missing --password, please give one",
 		"psql -p5432 && mysql -p shop",
 		"./mongo-adapter -p 27017 && ./mysql-adapter -prefix t && ssh mongo1 -p 2222",
-		"['mysql', '-p', 'shop']",
+		"./adapter mysql://h/db -prefix t && ./mysql/adapter -port 1",
+		"unknown flag '--token'.",
 		"mysql_adapter -port=3306 && redis-adapter -a h:6379",
 		"pinyon-mysql -port=3306",
 		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
