@@ -18,9 +18,6 @@ import (
 // o.Allow has the code of its warning. An error means that there is no verdict: the history is malformed, the model or
 // the level is unusable, a user's function panicked, an oracle failed, or the verdict depends on something that only
 // the caller knows.
-//
-// A history that is shorter than its bound on staleness passes with a warning, so that a level can be tried on a few
-// operations. To test a store, use pinyon.Check, for which such a history is vacuous.
 func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.Model[S, In, Out], level Level, o Options) (*spec.Verdict, error) {
 	if h == nil {
 		return nil, errors.New("the history is nil")
@@ -36,7 +33,7 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 	if err := remark.ValidateAllowed(o.Allow); err != nil {
 		return nil, err
 	}
-	policy := remark.PolicyOf(nil, append([]string{remark.BoundTooLong.Code}, o.Allow...))
+	policy := remark.PolicyOf(nil, o.Allow)
 	if !o.Exhaustive {
 		o.Exhaustive = true
 		o.ExhaustiveFor = policy.RefusesCode

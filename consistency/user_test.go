@@ -282,7 +282,7 @@ func TestCheckPassesNoHistoryThatCouldNotFail(t *testing.T) {
 	}{
 		{"linearizable", "nothing-changed", spec.Vacuous, []op{refused, get(1, 0, 2, 3)}},
 		{"max-staleness:5ns", "bound-without-reads", spec.Vacuous, []op{swap, lost}},
-		{"max-staleness:1s", "bound-too-long", spec.Consistent, []op{put(0, 1, 0, 1), get(1, 0, 2, 3)}},
+		{"max-staleness:1s", "bound-too-long", spec.Vacuous, []op{put(0, 1, 0, 1), get(1, 0, 2, 3)}},
 	} {
 		h := &history.Of[models.RegisterIn, history.Value]{Ops: c.ops}
 		v, err := consistency.Check(t.Context(), h, models.CasRegister(history.Int(0)), must(c.level), consistency.Options{})

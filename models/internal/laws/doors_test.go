@@ -124,14 +124,6 @@ func (x *trial) agree(h *simulated.History, level string) {
 	}
 	got := open(x, h, level)
 	for door, v := range got {
-		want := want
-		if door == "consistency.Check" && want.Kind == pinyon.Vacuous {
-			// It takes a history that is shorter than its bound.
-			o := pinyon.Options{Level: level, Allow: []string{"bound-too-long"}}
-			if want, err = checkText(h.String(), o); err != nil {
-				x.fail(h, "level %q: %v", level, err)
-			}
-		}
 		if v.Kind != want.Kind {
 			x.fail(h, "level %q: CheckRaw: %v\nbut %s: %+v", level, want, door, v)
 		}

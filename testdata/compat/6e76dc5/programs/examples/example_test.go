@@ -116,6 +116,7 @@ func Example_levelPerOperation() {
 		h := &history.Of[call, int]{Ops: []history.Op[call, int]{
 			{Process: 0, F: "write", In: call{true, 1}, Invoke: 0, Return: 10 * ms, Node: "core"},
 			{Process: 1, F: "read", In: call{}, Out: 0, Invoke: 30 * ms, Return: 31 * ms, Node: node},
+			{Process: 1, F: "read", In: call{}, Out: 1, Invoke: 90 * ms, Return: 91 * ms, Node: node},
 		}}
 		v, err := consistency.Check(context.Background(), h, register, edgeReads, consistency.Options{})
 		if err != nil {
