@@ -13,12 +13,12 @@ import (
 type clientFamily struct{ program, flag func() *regexp.Regexp }
 
 // mysqlTools are the ends of the names of the tools that come with MySQL and MariaDB.
-const mysqlTools = `(?:admin|backup|binlog|check|dump|import|pump|sh|show|slap|upgrade)`
+const mysqlTools = `(?:admin|backup|binlog|check|client|dump|hotcopy|import|pump|secure.installation|sh|show|slap|upgrade)`
 
 var clientFamilies = []clientFamily{
 	newClientFamily(`(?:mysql|mariadb|maria)(?:[-_]?`+mysqlTools+`)?\d*`, `-p()\S`), // after a space comes a database
-	newClientFamily(`(?:mongo(?:sh|dump|export|files|import|restore|stat|top)?|cqlsh|sshpass)`, `-p *()`),
-	newClientFamily(`(?:redis|valkey)\d*-(?:cli|benchmark)`, `-a\b *()`),
+	newClientFamily(`(?:mongo(?:sh|dump|export|files|import|restore|stat|top)?|cqlsh\d*|sshpass)`, `-p *()`),
+	newClientFamily(`(?:redis|valkey)\d*-(?:cli|benchmark)\d*`, `-a\b *()`),
 }
 
 func newClientFamily(program, flag string) clientFamily {

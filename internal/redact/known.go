@@ -57,8 +57,8 @@ func Log(lines string) string {
 // match that may be a coincidence stays, so that the password "postgres" does not spoil --target pinyon-postgres.
 func Own(text string) string { return maskCredentials(mask(text, Known().findDistinctive(text))) }
 
-// Command is Own for a command line. It also hides each value that the command itself names as a secret, however
-// ordinary that value looks.
+// Command is Own for a command line. It also hides the values that the command itself names as secrets, however
+// ordinary they look.
 func Command(text string) string { return maskNamed(Own(text)) }
 
 // Strict is Command, but also cuts each URL down to its harmless parts.

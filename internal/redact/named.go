@@ -3,6 +3,7 @@ package redact
 // This file finds the secrets that a text marks by their names, as in "--password X" or "host=db password=X".
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,38 +21,47 @@ const (
 	escapedGap = `\\[nt]|\\u[[:xdigit:]]{4}`
 	// wordStart matches what precedes a flag or the name of a program.
 	wordStart = `(?:^|[^\w-]|` + escapedGap + `)`
-	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
-	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
+	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, have no escapes, or be cut off.
+	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)(?:"|$))`
 )
 
 var (
 	// secretField matches a secret in a notation that says where it ends. The group that takes part is the secret.
 	secretField = lazyregexp.New(`(?i)` + strings.Join([]string{
-		`"` + secretName + `\\?" *: *` + fieldValue, // JSON
-		`:` + secretName + ` +` + fieldValue,        // EDN
-		`(?:^|[\s{])` + secretName + `:([^\s}]+)`,   // a struct, as Go prints it
-		`\bauthorization: *\w+ ([^\s"']+)`,          // an HTTP header
-		`:(\S+)@(?:tcp|unix)\(`,                     // an address for Go's MySQL driver
+		`"` + secretName + `\\?" *: *` + fieldValue,                          // JSON
+		`[:/]` + secretName + ` +` + fieldValue,                              // EDN
+		`(?:^|[\s{\[])` + secretName + `:([^\s}]+)`,                          // a struct or a map, as Go prints it
+		`\bauthorization[\\"']*(?::| *=>) *[\\"'\[]*\w+ [\\"']*([^\s"'\\]+)`, // an HTTP header
+		`:(\S+)@(?:tcp|unix)\(`,                                              // an address for Go's MySQL driver
 	}, "|"))
-	// secretStarts match what announces a secret in a command, which an error may print in any notation. The empty
-	// group marks where the value begins. The patterns are searched apart, since their matches may overlap.
+	// secretStarts match what announces a secret in any other notation. The empty group marks where the value begins.
+	// The patterns are searched apart, since their matches may overlap.
 	secretStarts = []func() *regexp.Regexp{
-		lazyregexp.New(`(?i)(?:^|[^\w.?&-]|` + escapedGap + `)` + secretName + `=()\S`),              // but not in the query of a URL
-		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=-])()`),        // --password X
-		lazyregexp.New(wordStart + `(?:-u|--user)(?:\W|` + escapedGap + `)+[^\s:]+:()\S`),            // as curl takes it
-		lazyregexp.New(`(?i)(?:'` + secretName + `'|"` + secretName + `\\\\+") *(?::|=>) *[\\"']()`), // any other field
+		// password=X, but not in the query of a URL
+		lazyregexp.New(`(?i)(?:^|[^\w.?&-]|` + escapedGap + `)` + secretName + `=()\S`),
+		// --password X
+		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=-])()`),
+		// -u ann:X, as curl takes it, but not -u http://h
+		lazyregexp.New(wordStart + `(?:-s?u|--user)(?:\W|` + escapedGap + `)*[^\s:=]+:()/?[^\s/]`),
+		// 'password': 'X', and its kin in other languages
+		lazyregexp.New(`(?i)(?:\b|` + escapedGap + `)` + secretName + `(?:\\*["']? *(?::|=>)|\\*" ) *b?\\*["']()[^\\"']`),
 	}
 	// shellWord matches a plain or quoted word at the start of a text, if a space or the end follows it, perhaps after
-	// the punctuation that closes a quotation. The group that takes part is the word.
-	shellWord = lazyregexp.New(`^(?:'([^']*)'|"([^"\\]*)"|([^\s"'\\]*[\w*][^\s"'\\]*))["']*[,:;.)\]}]*(?:\s|$)`)
-	// endsAsInShell matches a name that is joined to its value as in a shell.
+	// the punctuation that closes a quotation. The group that takes part is the word. Its length is limited, so that
+	// many names in a text without spaces do not each search all of it.
+	shellWord = lazyregexp.New(`^(?:'([^']*)'|"([^"\\]*)"|([^\s"'\\,][^\s"'\\]{0,255}))["']{0,2}[,:;.)\]}]*(?:\s|$)`)
+	// endsAsInShell matches a name that is joined to its value as in a shell: "--pw ", "pw=", "-u ann:" or "-p".
 	endsAsInShell = lazyregexp.New(`[\w =:]$`)
-	// firstWord matches a text up to the end of its first word, which is the group.
-	firstWord = lazyregexp.New(`^(?:\\[nt]|[\s"',\\])*([^\s"',\\]*)`)
+	// onlyPunctuation matches a word such as the dash before an item of a list.
+	onlyPunctuation = lazyregexp.New(`^[^\w*]+(?:\s|$)`)
+	// firstWord matches a text up to the end of its first word, which is the group. Python marks bytes with b'.
+	firstWord = lazyregexp.New(`^(?:\\[nt]|b'|[\s"',\\])*((?:\\[^nt"']|[^\s"',\\])*)`)
 	// namedHints has a part of each match of secretField, secretStarts and clientFamilies, in lower case.
-	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-p", "-a", "@tcp(", "@unix("}
+	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-su", "-p", "-a", "@tcp(", "@unix("}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
+	// switchName matches the end of a flag that takes no value, as in --no-password.
+	switchName = lazyregexp.New(`-no-\w+\W*$`)
 	// namedArgument matches an argument that names a secret. Its groups are the name, and "=" with the secret, if the
 	// next argument is not that.
 	namedArgument = lazyregexp.New(`(?is)^(-*` + secretName + `)(=.*)?$`)
@@ -60,7 +70,7 @@ var (
 // isNamedSecret reports whether a value that follows a secret's name is one.
 func isNamedSecret(name, value string) bool {
 	isVariable := shellVariable().MatchString("=" + value)
-	return value != "" && value != Mask && !isVariable && mayBeSecret(value) &&
+	return value != "" && value != Mask && !isVariable && mayBeSecret(value) && !switchName().MatchString(name) &&
 		(isUnusual(value) || !vagueName().MatchString(name))
 }
 
@@ -72,17 +82,24 @@ type namedValue struct {
 	isOpenEnded bool
 }
 
-// findNamed returns the secrets that a text names as such. They may overlap.
-func findNamed(text string) (values []namedValue) {
+// mayNameSecret is a test that is far cheaper than the patterns.
+func mayNameSecret(text string) bool {
 	lower := strings.ToLower(text)
-	if !slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) }) {
-		return nil // this test is far cheaper than the patterns
-	}
+	return slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) })
+}
+
+// findFields returns the secrets that secretField finds.
+func findFields(text string) (values []namedValue) {
 	for _, at := range secretField().FindAllStringSubmatchIndex(text, -1) {
 		if start, end := groupOf(at); isNamedSecret(text[at[0]:start], text[start:end]) {
 			values = append(values, namedValue{start: start, end: end})
 		}
 	}
+	return values
+}
+
+// findAnnounced returns the secrets that follow secretStarts, and the passwords of clients. They may overlap.
+func findAnnounced(text string) (values []namedValue) {
 	for _, pattern := range secretStarts {
 		values = append(values, findAfter(pattern(), text, 0)...)
 	}
@@ -91,8 +108,8 @@ func findNamed(text string) (values []namedValue) {
 
 // groupOf returns the place of the one group that took part in a match.
 func groupOf(match []int) (start, end int) {
-	group := slices.DeleteFunc(match[2:], func(offset int) bool { return offset < 0 })
-	return group[0], group[1]
+	i := 2 + slices.IndexFunc(match[2:], func(offset int) bool { return offset >= 0 })
+	return match[i], match[i+1]
 }
 
 // findAfter returns the secrets that follow the matches of a pattern in text[from:], up to the first open-ended one.
@@ -119,32 +136,38 @@ func findAfter(pattern *regexp.Regexp, text string, from int) (values []namedVal
 // valueAfter returns what follows the name text[start:end], and whether that is a secret.
 func valueAfter(text string, start, end int) (value namedValue, isSecret bool) {
 	name, rest := text[start:end], text[end:]
-	if !endsAsInShell().MatchString(name) || strings.HasPrefix(rest, ",") || !shellWord().MatchString(rest) {
+	if !endsAsInShell().MatchString(name) || !shellWord().MatchString(rest) || onlyPunctuation().MatchString(rest) {
 		from, to := groupOf(firstWord().FindStringSubmatchIndex(rest))
-		isMissing := strings.Trim(rest, " \t\r\n\"',:;.)]}") == ""
-		isSecret = !isMissing && (isUnusual(rest[from:to]) || !vagueName().MatchString(name))
-		return namedValue{start: end + from, end: end + to, isOpenEnded: true}, isSecret
+		endsSentence := strings.Trim(rest[from:], " \r\n:;.)]}") == ""
+		return namedValue{start: end + from, end: end + to, isOpenEnded: true},
+			!endsSentence && isNamedSecret(name, cmp.Or(rest[from:to], rest[from:]))
 	}
 	from, to := groupOf(shellWord().FindStringSubmatchIndex(rest))
-	if strings.HasSuffix(name, " ") && from == 0 && isNextFlag(name, rest[:to]) {
+	if strings.HasSuffix(name, " ") && isFlag(rest[:to]) {
 		return namedValue{}, false
 	}
-	// Within quotes, a space may belong to the secret.
+	// If a quote opens just before the name, or within it, a space may belong to the secret.
 	isQuoted := strings.ContainsAny(text[max(0, start-1):end], `"'`)
 	return namedValue{start: end + from, end: end + to, isOpenEnded: isQuoted}, isNamedSecret(name, rest[from:to])
 }
 
-// isNextFlag reports whether the word after a flag is another flag. After "--password", "-XYZ" is too long for one.
-func isNextFlag(flag, word string) bool {
-	const longestShortFlag = len("-vv")
-	isLong := func(s string) bool { return strings.HasPrefix(s, "--") }
-	return word[0] == '-' && (isLong(word) || len(word) <= longestShortFlag || !isLong(flag))
+// isFlag reports whether the word after a flag is the next flag. "-XYZ" is too long for one, and may be a password.
+func isFlag(word string) bool {
+	return strings.HasPrefix(word, "--") || word[0] == '-' && len(word) <= len("-vv")
 }
 
 // maskNamed replaces the secrets that a text names as such by Mask. One without a clear end takes the rest of the text
-// with it, since no pattern could know every notation.
+// with it, since no pattern could know every notation. Fields come first, so that only the broken ones do that.
 func maskNamed(text string) string {
-	return mask(text, algo.Map(findNamed(text), func(value namedValue) match {
+	if !mayNameSecret(text) {
+		return text
+	}
+	text = maskValues(text, findFields(text))
+	return maskValues(text, findAnnounced(text))
+}
+
+func maskValues(text string, values []namedValue) string {
+	return mask(text, algo.Map(values, func(value namedValue) match {
 		if value.isOpenEnded {
 			value.end = max(value.end, len(strings.TrimRight(text, "\r\n")))
 		}
@@ -152,16 +175,25 @@ func maskNamed(text string) string {
 	}))
 }
 
-// namedAmong lists the secrets that the arguments of a program name as such. Unlike findNamed, it knows where an
+// secretsAt returns the secrets at some places of a text. The first word of an open-ended one is only a guess, so it
+// counts only if it is no ordinary word.
+func secretsAt(text string, values []namedValue) (secrets []string) {
+	for _, value := range values {
+		if word := text[value.start:value.end]; !value.isOpenEnded || isUnusual(word) {
+			secrets = append(secrets, word)
+		}
+	}
+	return secrets
+}
+
+// namedAmong lists the secrets that the arguments of a program name as such. Unlike maskNamed, it knows where an
 // argument with spaces or quotes ends.
 func namedAmong(arguments []string) (secrets []string) {
 	line := strings.Join(arguments, " ")
-	for _, m := range findClientPasswords(line) {
-		secrets = append(secrets, line[m.start:m.end])
-	}
+	secrets = secretsAt(line, findClientPasswords(line))
 	for i, argument := range arguments {
-		for _, m := range findNamed(argument) { // it may be a script, or a connection string
-			secrets = append(secrets, argument[m.start:m.end])
+		if mayNameSecret(argument) { // it may be a script, or a connection string
+			secrets = append(secrets, secretsAt(argument, append(findFields(argument), findAnnounced(argument)...))...)
 		}
 		parts := namedArgument().FindStringSubmatch(argument)
 		if parts == nil {

@@ -3,9 +3,11 @@ package redact
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 func TestSecretsAreFoundByTheirNames(t *testing.T) {
@@ -113,11 +115,47 @@ func TestNoPartOfAPasswordShowsInAnyNotation(t *testing.T) {
 	}
 }
 
+func TestFieldsOfOtherLanguagesLoseTheirSecrets(t *testing.T) {
+	for _, text := range []string{
+		`{ user: 'a', password: 'X' }`, `env: { PGPASSWORD: 'X' }`, `{"PGPASSWORD"=>"X"}`, `{:env {"PGPASSWORD" "X"}}`,
+		`{:db/password "X"}`, `map[password:X user:a]`, `{'password': b'X'}`, `[b'a', b'--token', b'X']`,
+		`{\'password\': \'X\'}`, `{"password": "X...`, `{:password "X...`, `{"Authorization":"Bearer X"}`,
+		`map[Authorization:[Bearer X]]`, `Authorization: Bearer "X"`, `curl -su ann:X`, `curl -uann:X`,
+		`a --password 'a'"'"' X' b`, `redis-cli -a -X ping`, `mysql_secure_installation -pX`, `cqlsh5 -p X`,
+		`a --token=` + strings.Repeat("a", 1000) + "X b",
+	} {
+		if got := Recorded(strings.Replace(text, "X", "Zq8vT3mK", 1)); strings.Contains(got, "Zq8v") {
+			t.Errorf("%s became %s", text, got)
+		}
+	}
+}
+
+func TestAnyTextCanBeFiltered(t *testing.T) {
+	pieces := []string{"--password", "password", "token", "mysql ", "mongosh ", "-p", "-u", "=", ":", " ", " ", ",", "'", `"`, `\`, "\n",
+		"-", "b", "é", "x1", Mask, "]"}
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 20_000 {
+		var text string
+		for range 1 + random.IntN(8) {
+			text += pieces[random.IntN(len(pieces))]
+		}
+		if got := Recorded(text); got != text && !strings.Contains(got, Mask) || !utf8.ValidString(got) {
+			t.Errorf("%q became %q", text, got)
+		}
+	}
+}
+
 func TestOtherFlagsStayReadable(t *testing.T) {
 	for _, text := range []string{
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
 		"psql --password -h db",
+		"sh -c 'psql --no-password; echo' x",
+		`sh -c 'a --password "$PW"|tee x'`,
+		`sh -c "a --password \"$PW\" -v"`,
+		"a --user-db=h:5432 -u http://h:1",
+		`{"password":"","token":"17","a":1}`,
+		`a --password \`,
 		"psql -p5432 && mysql -p shop",
 		"./mongo-adapter -p 27017 && ./mysql-adapter -prefix t && ssh mongo1 -p 2222",
 		"./adapter mysql://h/db -prefix t && ./mysql/adapter -port 1",
@@ -140,7 +178,7 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 // A program may print the arguments that it was given.
 func TestNamedArgumentsAreLearned(t *testing.T) {
 	got := InArguments([]string{"a", "--password", "the first", "--token=s3c'ond", "--region", "north", "--pass", "2",
-		"mysql", "-p$PW", "mysql", "-pZq8v"})
+		"mysql", "-p$PW", "mysql", "-pZq8v", "{'password': 'host'"})
 	if want := []string{"Zq8v", "the first", "s3c'ond"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
