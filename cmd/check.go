@@ -122,7 +122,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 		"time limit for each file, or for each level with --level all; 0 for no limit")
 	fs.Int64Var(&o.MaxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")
 	fs.StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
-	fs.IntVar(&o.Workers, "workers", 0, "check N keys in parallel (default: one per CPU; at least 16 for a model program with batches)")
+	fs.IntVar(&o.Workers, "workers", 0, "check N keys in parallel (default: one per CPU; at least 64 for a model program with batches)")
 	fs.BoolVar(&o.FailFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
 	cli.AddChoice(fs, (*string)(&f.Expect), "expect", "",
 		"exit with 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")

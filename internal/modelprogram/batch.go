@@ -24,9 +24,9 @@ const (
 	maxBatchBytes = 64 << 10
 )
 
-// keysAtOnce is how many keys are best checked at once, so that their steps share a batch. More would save little, and
-// leave each key less memory.
-const keysAtOnce = 16
+// keysAtOnce is how many keys are best checked at once, so that their steps fill a batch. A key that runs out of its
+// share of the memory is checked again alone.
+const keysAtOnce = maxBatchSteps
 
 // question is a request for a step, with room for the answer.
 type question struct {

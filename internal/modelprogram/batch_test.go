@@ -304,7 +304,7 @@ func TestFailFastIgnoresACrashInALaterKey(t *testing.T) {
 			if strings.Contains(request, `"in":9}`) { // the first put of key 7
 				return crash
 			}
-			return strings.ReplaceAll(putReply(request), "[786]", "[]") // the last put of key 0
+			return strings.ReplaceAll(putReply(request), fmt.Sprintf("[%d]", 49*keysAtOnce+2), "[]") // the last put of key 0
 		}}
 		var o pipeline.Options
 		o.Engine.Workers = keysAtOnce

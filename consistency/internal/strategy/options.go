@@ -21,7 +21,7 @@ type Options struct {
 	MaxStates  int64         // 0: no limit; per key at levels that are split
 	MaxMemory  int64         // bytes; 0: half of what the machine or its cgroup allows
 	Timeout    time.Duration // 0: 60 s; negative: none
-	Workers    int           // 0: GOMAXPROCS, but at least 16 for a model program with batches
+	Workers    int           // 0: GOMAXPROCS, but at least 64 for a model program with batches
 	NoSplit    bool          // one verdict for all keys, whatever the level; engines but auto then look at no key alone
 	FailFast   bool          // stop at the first violation in key order
 	OnlyKey    string        // check this key only ("" all); see HasOnlyKey
