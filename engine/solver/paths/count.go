@@ -6,12 +6,12 @@ package paths
 // greatest in of reads of less and the least out of reads of as much or more, and both
 // grow with v. Whether an add can be the v-th is a question of overlap, true for a run
 // of values; to give each value an add is then a matching in a convex graph, which
-// taking the add that must be over first solves (Glover, 1967). Let u be less than v,
-// and let the adds chosen for them be such that the v-th must come before the u-th:
-// then both fit the other's place, and the v-th, being over first, would have been
-// taken for u. So the slots can be chosen ascending. An add that saw the sum has its
-// place, and is a read of the sum and of one less. Pending adds fill only what must be
-// filled. O(n log n).
+// taking the add that must be over first solves (Glover, "Maximum matching in a convex
+// bipartite graph", 1967). Let u be less than v, and let the adds chosen for them be
+// such that the v-th must come before the u-th: then both fit the other's place,
+// and the v-th, being over first, would have been taken for u. So the slots can be
+// chosen ascending. An add that saw the sum has its place, and is a read of the sum
+// and of one less. Pending adds fill only what must be filled. O(n log n).
 //
 // A core of a number holds all adds, as leaving one out would move the others. Where
 // they are many, the violation is described in words.
@@ -26,18 +26,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Counter decides numbers to which everybody adds the same, such as 1, and
-// whose reads are exact, under one interval order.
-//
-// Say that the number goes from v-1 times the addend to v times at slot T(v). A
-// read of v times the addend says that T(v) is no later than its out and T(v+1)
-// no earlier than its in. So T(v) lies between the greatest in of all reads of
-// less than v and the least out of all reads of v or more, and both bounds grow
-// with v. An add can be the v-th where it overlaps these bounds, which is so for
-// a run of values v. Each v in turn gets, of the adds that can be the v-th, the
-// one that must be over first (Glover, "Maximum matching in a convex bipartite
-// graph", 1967), and one without an answer where there is no other. An add that
-// saw the sum can be one only, and is a read of that and of one less, too.
+// Counter decides numbers to which everybody adds the same, such as 1, and whose reads are exact, under one interval
+// order.
 var Counter = &Path{"counter", counterApplies, decideCounter}
 
 func counterApplies(p *Problem) (ok bool, reason string) {

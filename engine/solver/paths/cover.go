@@ -6,10 +6,7 @@ package paths
 
 import "slices"
 
-// vacancies chooses for every observation of emptiness the first slot at which
-// no item must be in the container. Any such slot will do: what can lie wholly
-// before it does, the rest lies wholly after, and no order among the items of
-// either side is lost by it.
+// vacancies chooses for every observation of emptiness the first slot at which no item must be in the container.
 func (f *field) vacancies() *conflict {
 	f.free = make([]int32, len(f.bag.empties))
 	if len(f.bag.empties) == 0 {

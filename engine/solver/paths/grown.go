@@ -20,14 +20,6 @@ import (
 )
 
 // grown finds out what appends of texts found and left.
-//
-// A text that somebody read tells how it came about. Where no update leaves it by
-// itself, an append did that puts its last piece behind the rest; where only one
-// append of the history has such a piece, it was that one, and it found the rest.
-// So that append is a compare-and-set from the rest to the text, and the rest was
-// read as well. An append that no text tells of leaves something that nobody read:
-// it may have found anything. Where a text can have come about in more than one
-// way, as two appends have one piece, each way is tried.
 type grown struct {
 	*register
 	ap      *lexicon

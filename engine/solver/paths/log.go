@@ -15,16 +15,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Log decides logs of unique entries: append, get, and read of all entries
-// from a position on.
-//
-// Of a log only its length matters. An append whose position somebody saw must
-// come when the log is that long; every observation needs a length within
-// bounds. Positions are filled one after the other. At one that nobody saw,
-// the append that returned first goes next among those that nobody saw and
-// that nothing left must precede: an exchange with whatever another order puts
-// there loses nothing. Appends without an answer that nobody saw only fill
-// positions that must be filled.
+// Log decides logs of unique entries: append, get, and read of all entries from a position on.
 var Log = &Path{"log", logApplies, decideLog}
 
 func logApplies(p *Problem) (ok bool, reason string) { return p.readable(spec.ByIndex) }

@@ -24,23 +24,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Members decides sets whose elements are added, removed and asked for, and
-// locks that anyone may release, under one interval order. Members do not see
-// each other, so each is decided alone and the lines are merged by slot
-// (Herlihy and Wing, "Linearizability", 1990: it is local).
-//
-// One member needs no search. Among the operations that may come next (nothing
-// that is left must precede them),
-//
-//  1. one that sees what is there now comes at once: it changes nothing, so an
-//     order in which it comes later is as good with it here;
-//  2. otherwise the next one changes the member, and what is there now says
-//     which kind that is. Of that kind the one that must be over first comes
-//     next: in an order with another one here the two can change places;
-//  3. one without an answer comes only where no answered one can: it never has
-//     to.
-//
-// So where nothing can come next, there is no order.
+// Members decides sets whose elements are added, removed and asked for, and locks that anyone may release, under one
+// interval order. Deciding each member alone is enough (Herlihy and Wing, "Linearizability", 1990).
 var Members = &Path{"members", membersApplies, decideMembers}
 
 func membersApplies(p *Problem) (ok bool, reason string) {

@@ -24,12 +24,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Mutex decides locks whose holder is known, under any order of clocks and
-// explicit edges. What an owner does with the lock, from where it takes it to
-// where it has given it back, is a block: in a legal order nothing else comes
-// between. The operations of an owner have one order, so its blocks are known,
-// and an order exists exactly when the blocks, each taken as one, have one. A
-// block that is never given back comes last.
+// Mutex decides locks whose holder is known, under any order of clocks and explicit edges.
 var Mutex = &Path{"mutex", mutexApplies, decideMutex}
 
 func mutexApplies(p *Problem) (ok bool, reason string) {

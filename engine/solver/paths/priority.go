@@ -11,12 +11,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// solvePriority lays out the operations of a priority queue, from the greatest
-// item to the least. An operation that sees or takes an item must be at a slot
-// where no greater item must be; where greater items leave none, they and the
-// item exclude each other. Each operation goes to the free slot nearest to
-// where the item must be anyway, so that the item is there longer than from lo
-// to hi only where greater ones are there too, which hides it from the lesser.
+// solvePriority lays out the operations of a priority queue, from the greatest item to the least. Where greater items
+// leave no slot for an operation on an item, they and the item exclude each other.
 func solvePriority(f *field) (line []int32, bad *conflict) {
 	byRank := ordered(f.bag.rank, slices.Max(append([]int32{0}, f.bag.rank...)))
 	p := &prioritized{field: f, after: algo.Identity(int(f.end + 2)), before: algo.Identity(int(f.end + 2))}

@@ -17,12 +17,7 @@ import (
 // at the front of the queue: its peeks and its take.
 type fronts struct{ minOut, maxIn int32 }
 
-// solveQueue orders the items of a queue. An item x must be before y when its
-// add must (lo of x before the add of y), or when some operation on it at the
-// front must come before one of y's. Any order of the items that agrees with
-// both is good: adds go in that order, and so do operations at the front, each
-// as early as it can. Where there is none, at most three items exclude each
-// other.
+// solveQueue orders the items of a queue. Where there is no order, at most three items exclude each other.
 func solveQueue(f *field) (line []int32, bad *conflict) {
 	fr := make([]fronts, len(f.span))
 	for i, s := range f.span {

@@ -23,16 +23,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// Register decides register-like objects in which each answer names one
-// write: that of its value, or the only one of several that can have been
-// current. Gibbons and Korach ("Testing shared memories", 1997) do it for real
-// time; here the hard order may be any number of clocks and explicit edges.
-//
-// Why it is exact: in a legal order a write and the reads of it stand together,
-// with nothing but reads of unknown value between them. A compare-and-set ends
-// the block of what it read and begins its own. So the blocks form chains, and
-// an order exists exactly when no hard edge leads back within a chain and the
-// chains, each taken as one, have an order under the hard edges between them.
+// Register decides register-like objects in which each answer names one write.
 var Register = &Path{"register", registerApplies, decideRegister}
 
 func registerApplies(p *Problem) (ok bool, reason string) {

@@ -21,11 +21,8 @@ import (
 // can look at it.
 const maxCore = 12
 
-// shrink returns the bag of a conflict without the items, observations and
-// peeks that it does not need, as far as a bounded effort finds them. A legal
-// order of all operations stays legal when every operation on an item is left
-// out, or a peek, or an observation of emptiness: so what is impossible in the
-// bag is impossible in the whole (see the top of this file).
+// shrink returns the bag of a conflict without the items, observations and peeks that it does not need, as far as a
+// bounded effort finds them.
 func (c *container) shrink(b *bag, bad *conflict) *bag {
 	b = b.choose(bad.items, bad.empties, nil)
 	effort := 8*len(b.ops) + 100_000

@@ -16,12 +16,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// slots are the clock values that occur, numbered in order. An operation may
-// take effect at any slot from its in to its out, both included; those at one
-// slot come in any order. So x must come before y exactly when out of x is
-// less than in of y: neither equality nor what lies between two slots matters,
-// since an order that fits has for each operation a slot, the greatest in up
-// to it.
+// slots are the clock values that occur, numbered in order. x must come before y exactly when out of x is less than in
+// of y.
 type slots struct {
 	in, out []int32
 	end     int32 // beyond them all: where what is never taken leaves

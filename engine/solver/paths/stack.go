@@ -15,23 +15,9 @@ import (
 	"pinyon/internal/algo"
 )
 
-// solveStack lays out the operations of a stack.
-//
-// An item whose operations fit on one slot is pushed, seen and taken there, in
-// nobody's way. The others must each be there all the way from lo to hi. Where
-// none of them must be there, the stack can be empty, and what comes before and
-// after are problems of their own. A stretch without such a slot is never
-// empty, so one item lies at its bottom throughout: it can be pushed at or
-// before the start, taken at or after the end, and each of its peeks can be at
-// a slot where the other items leave it alone. Any item with these three
-// properties will do, since the others are as possible without it. What is
-// left of the stretch is solved in the same way; where no item is fit for the
-// bottom, the items of the stretch exclude each other.
-//
-// Each item is taken out of the count of its slots once, so that all of it is
-// O(n log n) but for the search for a bottom, which looks at items that are
-// pushed over the start of the stretch and turned down: with few clients these
-// are few.
+// solveStack lays out the operations of a stack. What is left of a stretch without its bottom is solved in the same
+// way; where no item is fit for the bottom, the items of the stretch exclude each other. Only items that are pushed
+// over the start of the stretch are tried, and with few clients these are few.
 func solveStack(f *field) (line []int32, bad *conflict) {
 	s := newStacked(f)
 	root := level{item: -1, beyond: len(f.byLo)}

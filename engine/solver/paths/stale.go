@@ -32,21 +32,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Stale decides one register-like object whose reads may see any of the
-// last k versions (k-atomicity: Aiyer, Alvisi, Bazzi, "On the Availability of
-// Non-strict Quorum Systems", 2005), under one interval order, where each value
-// that was seen was written once.
-//
-// A write then stands for all that read it. It may take effect from its in to
-// its due, the least out of itself and its readers; its hold is the greatest in
-// of the same. An order of the writes can be filled up with the reads exactly
-// when, for a before b in it,
-//
-//   - in(a) <= due(b), and
-//   - hold(a) <= due(b) where at least k-1 others stand between them,
-//
-// and a compare-and-set stands next to the write that it found. What is left is
-// to find such an order (staleSearch); the proof is at the top of this file.
+// Stale decides one register-like object whose reads may see any of the last k versions (k-atomicity: Aiyer, Alvisi,
+// Bazzi, "On the Availability of Non-strict Quorum Systems", 2005). staleSearch finds the line of the writes.
 var Stale = &Path{"stale-register", staleApplies, decideStale}
 
 func staleApplies(p *Problem) (ok bool, reason string) {

@@ -9,13 +9,13 @@ package paths
 // twice. What the least line never does is not tried. Both rules speak of writes that
 // no compare-and-set ties to another:
 //
-//   - Let u and v be allowed next, v due no later than u and with a hold no later than
+//   - Rule 1. Let u and v be allowed next, v due no later than u and with a hold no later than
 //     that of u (a hold that nothing left is due before counts as none). Then u does
 //     not come next. Else change it for v, which comes later: all that came after u
 //     fits behind v by 1 since v is allowed now, and by 2 since its hold is no later;
 //     u, being due later, fits where v was, before the same writes. The line would be
 //     less.
-//   - Let u come right before w, and be due later. Then something due before the hold
+//   - Rule 2. Let u come right before w, and be due later. Then something due before the hold
 //     of w comes k-1 places behind w or later; else u and w could change places. This
 //     is asked when that place is given out. What it asks is not part of the
 //     configuration, and the memo is right all the same: let the least line lead
@@ -41,23 +41,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// staleSearch looks for an order of the writes, depth first, the least due
-// first. What it finds first is the least feasible order, compared place by
-// place; so whatever such an order never does need not be tried:
-//
-//  1. Of two writes that may come now and are tied to no other, with the due of
-//     the first and its hold no later than those of the second, the second does
-//     not come first: changed for each other, they would fit as well.
-//  2. Where a write with a later due stands right before w, both tied to no
-//     other, w needs all of its window: changed for each other they would fit
-//     unless a write that is due before w's hold stands k-1 places or more
-//     behind w.
-//
-// Beyond the places that are given out nothing matters but which writes are
-// left and the holds of the last k-1, as far as something left is due before
-// them; a configuration that led to nothing is not tried again. That is so with
-// rule 2, too: had another way to it been refused by the rule alone, it would
-// belong to a lesser feasible order.
+// staleSearch looks for an order of the writes.
 type staleSearch struct {
 	*stale
 	line   []int32 // writes placed, the initial value first
