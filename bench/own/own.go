@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // In is the input of an operation, for every model. Each model says which of the arguments it uses, and for what.
@@ -205,16 +206,7 @@ func Operations[O any](h *history.Of[In, Out], convert func(Operation) O) []O {
 // ByKey returns a function for the field Partition of a Porcupine model, which groups operations by In.Key.
 // input returns the In of an operation.
 func ByKey[O any](input func(O) any) func([]O) [][]O {
-	return func(ops []O) (parts [][]O) {
-		partOf := map[string]int{}
-		for _, op := range ops {
-			key := input(op).(In).Key
-			if _, ok := partOf[key]; !ok {
-				partOf[key] = len(parts)
-				parts = append(parts, nil)
-			}
-			parts[partOf[key]] = append(parts[partOf[key]], op)
-		}
-		return parts
+	return func(ops []O) [][]O {
+		return algo.GroupBy(ops, func(op O) string { return input(op).(In).Key })
 	}
 }

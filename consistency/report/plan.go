@@ -51,7 +51,7 @@ func (t *text) plan() {
 	}
 	write(v.Plan, 0)
 	tried := algo.Filter(v.Parts, func(p spec.Part) bool { return len(p.Plan) > 0 })
-	for _, alike := range groupBy(tried, planWithoutStates) {
+	for _, alike := range algo.GroupBy(tried, planWithoutStates) {
 		keys := printable(name(v, &alike[0]))
 		if others := len(alike) - 1; others > 0 {
 			keys += " and " + counted(others, "other key", "other keys")

@@ -227,7 +227,7 @@ func (r *Races) Groups() []RaceGroup {
 	titleOf := func(p *RacePair) string {
 		return slices.MaxFunc(p.Example.titles(), func(a, b string) int { return cmp.Compare(pairsWith[a], pairsWith[b]) })
 	}
-	return algo.Map(groupBy(found, titleOf), func(pairs []*RacePair) RaceGroup {
+	return algo.Map(algo.GroupBy(found, titleOf), func(pairs []*RacePair) RaceGroup {
 		return RaceGroup{Title: titleOf(pairs[0]), Pairs: pairs}
 	})
 }

@@ -89,7 +89,7 @@ func (s StuckReplica) String() string {
 func (r *Replicas) Summary() string {
 	tracks := algo.Filter(r.Nodes, func(track ReplicaTrack) bool { return len(track.Samples) > 0 })
 	last := func(track ReplicaTrack) uint64 { return track.Samples[len(track.Samples)-1].Position }
-	text := "last position " + phrase.Join(groupBy(tracks, last), ", ", func(alike []ReplicaTrack) string {
+	text := "last position " + phrase.Join(algo.GroupBy(tracks, last), ", ", func(alike []ReplicaTrack) string {
 		nodes := phrase.Each(alike, func(track ReplicaTrack) string { return track.Node })
 		return fmt.Sprintf("%d on %s", last(alike[0]), phrase.And(nodes))
 	})

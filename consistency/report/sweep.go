@@ -136,7 +136,7 @@ func (s *Sweep) Groups() (groups []SweepGroup) {
 // Where says under which stores and faults the group's runs occurred: "5 runs: 3 of etcd under partition,
 // 2 elsewhere". It names at most maxCells cells, those with the most runs first.
 func (g *SweepGroup) Where(maxCells int) string {
-	cells := groupBy(g.Runs, (*SweepRun).Cell)
+	cells := algo.GroupBy(g.Runs, (*SweepRun).Cell)
 	total := counted(len(g.Runs), "run", "runs")
 	if len(cells) == 1 {
 		return total + " of " + g.Runs[0].Cell()
@@ -194,7 +194,7 @@ func (s *Sweep) JSON(w io.Writer) error {
 // crash or unavailability is a failure. Any other verdict except a pass is an error.
 func (s *Sweep) JUnit(w io.Writer) error {
 	var suites []junitSuite
-	for _, runs := range groupBy(s.Runs, func(r SweepRun) string { return r.Cell() }) {
+	for _, runs := range algo.GroupBy(s.Runs, func(r SweepRun) string { return r.Cell() }) {
 		suite := junitSuite{Name: runs[0].Cell()}
 		for _, r := range runs {
 			suite.add(r.junitCase())

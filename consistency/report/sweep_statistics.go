@@ -99,7 +99,7 @@ func (s *Sweep) Impacts() []KindImpact {
 			faults = append(faults, faultOfRun{FaultImpact: f, store: r.Subject(), run: r.Name})
 		}
 	}
-	byKind := groupBy(faults, func(f faultOfRun) [2]string { return [2]string{f.store, f.Label} })
+	byKind := algo.GroupBy(faults, func(f faultOfRun) [2]string { return [2]string{f.store, f.Label} })
 	impacts := algo.Map(byKind, kindImpact)
 	algo.SortStableFunc(impacts, func(a, b KindImpact) int {
 		return cmp.Or(cmp.Compare(b.Unavailable(), a.Unavailable()), cmp.Compare(b.Recovery.Worst, a.Recovery.Worst))

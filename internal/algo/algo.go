@@ -93,6 +93,19 @@ func Number[K comparable](numbers map[K]int32, key K) (n int32, isNew bool) {
 	return n, !isKnown
 }
 
+// GroupBy splits a list into groups of elements with the same key. The groups are in the order of their first elements.
+func GroupBy[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
+	numbers := map[K]int32{}
+	for _, x := range list {
+		n, isNew := Number(numbers, key(x))
+		if isNew {
+			groups = append(groups, nil)
+		}
+		groups[n] = append(groups[n], x)
+	}
+	return groups
+}
+
 // AppendNew appends each of the elements that the list does not contain yet.
 func AppendNew[T comparable](list []T, elements ...T) []T {
 	for _, x := range elements {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Clock is the clock of a history together with the order of each process. Operations are given by their index in the
@@ -58,20 +59,11 @@ func (c Clock) Groups(ops []int) [][]int { return GroupsOf(c, ops, c.Group) }
 
 // GroupsOf is Clock.Groups for things that belong to operations. Unless each node has a clock error of its own, the
 // only group is items itself.
-func GroupsOf[T any, G comparable](c Clock, items []T, groupOf func(T) G) (groups [][]T) {
+func GroupsOf[T any, G comparable](c Clock, items []T, groupOf func(T) G) [][]T {
 	if !c.ByNode() {
 		return [][]T{items}
 	}
-	indexOf := map[G]int{}
-	for _, item := range items {
-		group := groupOf(item)
-		if _, seen := indexOf[group]; !seen {
-			indexOf[group] = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[indexOf[group]] = append(groups[indexOf[group]], item)
-	}
-	return groups
+	return algo.GroupBy(items, groupOf)
 }
 
 // Where names operation i without repeating the history's path: "op 7 (line 12)".
