@@ -24,8 +24,3 @@ package cmd
 //	probe      pinyon probe, which tests the guarantees of a running store
 //	bench      pinyon bench; hintbench presents its hints suite
 //	draft      pinyon oracles --suggest and --try
-//
-// Glossary of names in root.go and completion.go, whose own comments are brief:
-//
-//	args         wraps a test of the number of arguments, and says what was expected
-//	completeOne  provides shell completion for an argument, and app.completeFlags for flags

@@ -1,7 +1,5 @@
 package cmd
 
-// This file has the options of Main, by which a program adds definitions that are written in Go.
-
 import (
 	"pinyon"
 	"pinyon/consistency"

@@ -1,7 +1,5 @@
 package cmd
 
-// This file defines "pinyon version".
-
 import (
 	"fmt"
 	"runtime"

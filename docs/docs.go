@@ -1,7 +1,5 @@
 package docs
 
-// This file embeds the generated documentation of the consistency levels, for the command pinyon levels.
-
 import (
 	_ "embed"
 	"strings"

@@ -1,19 +1,7 @@
 package main
 
 // This file lists the cases: small checks, each of which needs at least one strategy. The sizes are just large
-// enough for the need to show.
-//
-// Most histories are generated from a gen.Shape. In it, Reads is the share of reads, Crash the share of updates
-// that are pending, Cas and Appends the shares of updates that are compare-and-sets and appends, and Full the
-// share of reads that return the whole set. Values is the number of different values (0: all differ), and Lag how
-// many updates a read may be behind. Stale plants one impossible result. Isolation is the level that the simulated
-// store keeps. With Hint "zxid", as in ZooKeeper, each completed operation has its place in the order of execution
-// as a hint, which the oracle executionOrder reads. unknownStart then hides the initial state, and skewedClocks
-// gives each process a clock of its own, so that the history is sequential but not linearizable.
-//
-// The other histories are recorded: given as records of a history file, without the braces. inRounds(n, ...)
-// repeats some operations n times, with # standing for the number of the round. inputs.go has these helpers, and
-// the custom models.
+// enough for the need to show. inputs.go has the helpers that make the histories, and the custom models.
 
 import (
 	"fmt"

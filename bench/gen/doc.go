@@ -24,11 +24,6 @@ package gen
 //   - A transaction is a list of steps [verb, key, value], such as ["w", 3, 17]. In the input, the value of
 //     a read is null. The output has the same steps, with the results of the reads.
 //
-// In a Shape, Keys is the number of keys, or of accounts, and Values the number of different values (0: all differ).
-// Lag is how many commits a snapshot may be behind, and Skewed makes some keys much more popular than others. Scans is
-// about how many rows each transaction scans, and Deletes the share of its writes that delete. Stale plants a stale
-// read, and Lost a lost update instead.
-//
 // To look is to read, an answer is an output, and an operation without an answer, or a crash, is a pending
 // operation. To spoil a history is to change one output so that no order allows it. A slip is an error that the
 // object makes once. A burst is many writes at the same time. The type line is a queue or a stack.

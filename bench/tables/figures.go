@@ -2,8 +2,6 @@
 
 package main
 
-// This file stores the figures of a run, and compares them with those of the run before.
-
 import (
 	"encoding/json"
 	"fmt"

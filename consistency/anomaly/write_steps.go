@@ -1,7 +1,5 @@
 package anomaly
 
-// This file lists the steps of the transactions in an Anomaly.
-
 import (
 	"slices"
 

@@ -3,14 +3,6 @@ package report
 // This file writes the report of --staleness as text. Its input is the lag of every read, which
 // consistency.MeasureLags has measured. The report has a table with a row for each node, sentences on how far
 // the figures can be trusted, and the smallest bounds for which --max-staleness would pass.
-//
-// The measurement (consistency.Lags) has up to two tables. Key has each read's lag behind the writes of its
-// own key. Replica, which needs hints, has the lag of the replica that served the read behind the writes of
-// all keys. ByValues is the total of Key as it would be without hints. Oracles are those whose hints the
-// tables use. Ignored are those that the tables cannot use, because their hints do not give the writes
-// positions in one sequence. NoTimes, unless empty, says why lags are known only in versions. A table has the
-// lag of each operation (Reads), and a summary row for each node and for the Total. Ambiguous counts the measured
-// reads that may have seen any of several writes, and Unmeasured the completed reads that are in no table.
 
 import (
 	"cmp"
@@ -330,10 +322,6 @@ func (m Staleness) staleReads(r consistency.LagRow) string {
 }
 
 // sentencesOnBounds gives the smallest bounds for which --max-staleness passes, in time and in versions.
-//
-// The search for each has left a consistency.Smallest: no bound below AtLeast holds, and Holds is the
-// smallest that was found to hold, or -1. The bound is known exactly if the two are equal. None says that no
-// bound holds.
 func (m Staleness) sentencesOnBounds() (list []string) {
 	timeText := func(ns int64) string { return strings.Replace(time.Duration(ns).String(), "µ", "u", 1) }
 	versionsText := func(n int64) string { return fmt.Sprint(n) }

@@ -1,9 +1,6 @@
 package report
 
-// This file writes the result of --staleness for the JSON document. Its input, consistency.Lags, has up to two
-// tables of how far reads were behind. Key has each read's lag behind the writes of its own key. Replica, which
-// needs hints, has the lag of the replica that served the read behind the writes of all keys. NoTimes, unless
-// empty, says why lags are known only in versions.
+// This file writes the result of --staleness for the JSON document.
 
 import (
 	"pinyon/consistency"

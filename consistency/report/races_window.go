@@ -1,7 +1,5 @@
 package report
 
-// This file has the window of a race: the statements of one call between which the other does harm.
-
 import (
 	"fmt"
 	"strings"

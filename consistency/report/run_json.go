@@ -1,8 +1,6 @@
 package report
 
 // This file adds to the JSON and JUnit reports what the test harness knows about the run that recorded a history.
-// A run can fail although its history is consistent, as when a node has crashed. Input.Outcome gives the verdict
-// that counts.
 
 import (
 	"pinyon/engine/history"

@@ -1,9 +1,5 @@
 package spec
 
-// This file tells a View what each operation does (history.Effect). A model may say so itself, in Model.Effect.
-// Otherwise the effect is derived from whatever the model describes for the fast paths, and is the weakest claim if it
-// describes nothing.
-
 import (
 	"fmt"
 	"slices"

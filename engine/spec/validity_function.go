@@ -1,7 +1,5 @@
 package spec
 
-// This file makes a Validity from a function that judges a read by the earlier states of its object.
-
 import (
 	"errors"
 	"fmt"

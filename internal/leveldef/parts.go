@@ -1,7 +1,5 @@
 package leveldef
 
-// This file gives the verifier access to the parts of a Definition.
-
 import (
 	"errors"
 	"slices"

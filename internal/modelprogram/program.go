@@ -1,7 +1,5 @@
 package modelprogram
 
-// This file asks a program for its description and its steps, and remembers the answers.
-
 import (
 	"bytes"
 	"context"

@@ -1,7 +1,5 @@
 package modelprogram
 
-// This file starts a program, and makes its model available by name.
-
 import (
 	"errors"
 	"os"

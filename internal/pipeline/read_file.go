@@ -1,7 +1,5 @@
 package pipeline
 
-// This file has the entry points that read a history without checking it.
-
 import (
 	"context"
 

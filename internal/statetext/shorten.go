@@ -1,7 +1,5 @@
 package statetext
 
-// This file shortens a large state.
-
 import (
 	"fmt"
 	"slices"

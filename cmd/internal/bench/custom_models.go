@@ -3,9 +3,7 @@ package bench
 // This file defines the suite "own", which measures custom models: models that a user writes in Go as a plain
 // step function, and that tell the checker nothing else about the object. Package own has the models. Each
 // history is checked through two APIs: Pinyon's generic one ("typed"), and its replacement for Porcupine's API
-// ("drop-in"). The models are a string with a version (versioned) or with appends, a map with range scans, a cache
-// that evicts, a register with compare-and-set (cas), a queue of jobs, and a bank. All use the input type own.In
-// and the output type own.Out. own.Named has them by name, with the untyped signatures of Porcupine's API.
+// ("drop-in").
 
 import (
 	"context"

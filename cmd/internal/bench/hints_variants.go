@@ -1,9 +1,7 @@
 package bench
 
 // This file defines the columns of the hints suite: the ways in which each history is checked. It also has the
-// two transformations that some of those variants need. A scenario (hintScenario) is a row of the table: a source
-// of histories. Its load is set if they are recorded from an example store, and rows with the same Series are the
-// points of one line in a plot.
+// two transformations that some of those variants need.
 
 import (
 	"errors"

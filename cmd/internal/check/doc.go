@@ -9,9 +9,3 @@
 //
 // Read check.go first.
 package check
-
-// Glossary of names in html.go and tally.go, whose own comments are brief:
-//
-//	page   an HTML report
-//	site   the pages of one command, with their index
-//	tally  counts the verdicts of several files

@@ -10,7 +10,3 @@
 //
 // Read console.go first, then exit.go.
 package cli
-
-// Glossary of names in terminal.go, whose own comments are brief:
-//
-//	TextOptions  fits a text report to a stream; with "auto", it uses color only on a terminal

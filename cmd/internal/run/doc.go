@@ -22,8 +22,3 @@
 //
 // Read run.go first.
 package run
-
-// Glossary of names in rundir.go, whose own comments are brief:
-//
-//	again       sets the flags that a run.yaml records
-//	Flags.keep  writes that file

@@ -1,7 +1,5 @@
 package levels
 
-// This file chooses between the definitions of a level that has one for transactions and one for single operations.
-
 import (
 	"context"
 

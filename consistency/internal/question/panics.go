@@ -1,7 +1,5 @@
 package question
 
-// This file turns the panics of a user's functions into errors.
-
 import (
 	"errors"
 	"fmt"

@@ -1,7 +1,5 @@
 package question
 
-// This file has the monitors of the clause in positions.go.
-
 import (
 	"context"
 	"encoding/binary"

@@ -33,10 +33,3 @@ package page
 // For maintainers: start with page.go. A page has two halves. The type document (document.go) has the words and tables,
 // which the templates in assets/*.html print. The type data (data.go) is packed into the page as JSON, and the scripts
 // in assets draw from it. Most other files each add one topic to these two.
-//
-// Glossary of names in run.go, document.go and data.go, whose own comments are brief:
-//
-//   - A run is the checked history, indexed for the page; it need not come from the test harness.
-//   - A builder is a run with limits (limits.go), which bound every list and text. If a page is larger than MaxSize,
-//     it is built again with tighter limits.
-//   - The page explains the verdict of a key by an article, which has the words, and a scene, which has the drawing.

@@ -3,11 +3,6 @@ package page
 // This file makes the section "How stale the reads were", for a check with --staleness or with a bound on
 // staleness. The section has the tables and sentences of the text report, and two kinds of plot for the nodes
 // that lagged most: the greatest lag over the time of the run, and the chance that a read is fresh.
-//
-// The measurement (consistency.Lags) has up to two tables, each with an entry for every operation, whose Sight
-// is Measured if it is a read with a known lag. The table Key has the lag behind the writes of the read's own
-// key. The table Replica, which needs hints, has the lag of the replica that served the read behind the writes
-// of all keys. A bound is a history.Lag, in which a negative Time or Versions means that it has no such part.
 
 import (
 	"cmp"

@@ -1,7 +1,5 @@
 package page
 
-// This file packs the data of a page (data.go) as compressed JSON.
-
 import (
 	"bytes"
 	"compress/gzip"

@@ -7,9 +7,7 @@ package page
 // groups, by their anomaly or their verdict.
 //
 // The code turns a report.Sweep into a sweepDocument, which the template sweep.html prints. A field named
-// Class is a CSS class, which chooses the color of a verdict. Besides the verdicts of a history, a run can be Crashed
-// (a node exited by itself), Unavailable (the store did not recover), Failed (the harness did), or NotCompleted (it was
-// planned, and has no result). A Fact is a name and a value that the page lists at its end.
+// Class is a CSS class, which chooses the color of a verdict.
 
 import (
 	"cmp"

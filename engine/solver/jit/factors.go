@@ -1,7 +1,5 @@
 package jit
 
-// This file keeps the configurations of a Product as independent factors, and joins them.
-
 import (
 	"slices"
 

@@ -1,7 +1,5 @@
 package clients
 
-// This file carries out single operations, and records them.
-
 import (
 	"cmp"
 	"context"

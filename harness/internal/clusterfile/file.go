@@ -1,7 +1,5 @@
 package clusterfile
 
-// This file reads and validates a cluster file.
-
 import (
 	"cmp"
 	"fmt"

@@ -1,7 +1,5 @@
 package clusterfile
 
-// This file has the nodes of a cluster file in one run.
-
 import (
 	"context"
 	"fmt"

@@ -1,7 +1,5 @@
 package nodelog
 
-// This file has the pipe through which a node's output reaches its log.
-
 import (
 	"errors"
 	"os"

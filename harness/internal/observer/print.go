@@ -1,7 +1,5 @@
 package observer
 
-// This file prints the statistics on which a user acts.
-
 import (
 	"fmt"
 	"slices"

@@ -1,7 +1,5 @@
 package sweep
 
-// This file counts the events of a run by which a sweep says what it has reached.
-
 import (
 	"slices"
 

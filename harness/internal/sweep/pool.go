@@ -1,7 +1,5 @@
 package sweep
 
-// This file carries out the runs of a sweep, several at a time.
-
 import (
 	"cmp"
 	"context"

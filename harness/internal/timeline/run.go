@@ -1,7 +1,5 @@
 package timeline
 
-// This file gathers the lines of a run's timeline.
-
 import (
 	"cmp"
 	"iter"

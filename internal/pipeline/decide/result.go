@@ -1,7 +1,5 @@
 package decide
 
-// This file has the outcome of a check.
-
 import (
 	"time"
 

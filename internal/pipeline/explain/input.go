@@ -1,7 +1,5 @@
 package explain
 
-// This file has the remarks about how the history was read.
-
 import (
 	"errors"
 	"fmt"

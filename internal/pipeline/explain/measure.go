@@ -1,7 +1,5 @@
 package explain
 
-// This file adds what the options ask for beside the verdict.
-
 import (
 	"cmp"
 	"context"

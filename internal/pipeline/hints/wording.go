@@ -1,7 +1,5 @@
 package hints
 
-// This file tells the user which oracle was guessed, or why none was.
-
 import (
 	"fmt"
 	"slices"

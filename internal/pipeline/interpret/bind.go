@@ -1,7 +1,5 @@
 package interpret
 
-// This file lets a model decode the history.
-
 import (
 	"errors"
 

@@ -1,7 +1,5 @@
 package reconsider
 
-// This file has checkAgain, which repeats a check with a change to its question.
-
 import (
 	"cmp"
 	"context"

@@ -1,7 +1,5 @@
 package reconsider
 
-// This file has the alternative that tests whether the store's treatment of retries explains a violation.
-
 import (
 	"context"
 

@@ -25,8 +25,5 @@
 //     the other does not.
 //   - An entry is one statement of neighbors.txt, followed by the paths of the histories that show it.
 //
-// # Files
-//
-// Read main.go first. document.go writes docs/reference/levels.md, and neighbors.go writes neighbors.txt, with the
-// examples that litmus.go and isolation.go find. layers.go lays out a chart, and chart.go draws it.
+// Read main.go first.
 package main

@@ -37,11 +37,5 @@
 // change no verdict, for example because a later check enforces the same rule. It gets no row, and a comment in its
 // package's file says why.
 //
-// # Files
-//
-// Read main.go first, then table.go, which reads the rows, and runner.go, which builds and runs the mutants. A suite
-// there is the test binary of one package, and a baseline is a run of a test without any mutation. schemata.go compiles
-// many mutants into one suite, changed.go implements -changed, and group_*.go end the processes that a test leaves behind.
-// typechecker_test.go lets this package's own tests check that every mutant compiles, in far less time than building
-// them would take.
+// Read main.go first, then table.go, which reads the rows, and runner.go, which builds and runs the mutants.
 package main

@@ -1,7 +1,5 @@
 package main
 
-// This file reads the table of mutations. doc.go describes its format.
-
 import (
 	"cmp"
 	"io/fs"

@@ -47,11 +47,7 @@
 // path, in go.mod and in all imports, by the hosted path HOST/PATH. The store adapters are a nested module, in the
 // directory adaptersDir, and are released together with the main module.
 //
-// All work happens in a temporary clone, whose directory is the parameter tree of most functions. The type release
-// holds the arguments, and the type file is a file in memory. run(dir, env, program, arguments...) runs a program and
-// returns its output. check(err) and orFail(value, err) end the release if err is not nil, by a panic that
-// release.make turns back into an error.
+// All work happens in a temporary clone, whose directory is the parameter tree of most functions.
 //
-// Read main.go first. module.go makes the tags and the proxy, adapters.go ties the adapters to the release,
-// binaries.go builds the archives, and files.go writes files and archives.
+// Read main.go first.
 package main

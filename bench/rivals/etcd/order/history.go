@@ -2,8 +2,6 @@
 
 package main
 
-// This file generates histories in the types of etcd's robustness tests.
-
 import (
 	"fmt"
 	"math"

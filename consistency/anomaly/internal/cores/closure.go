@@ -10,12 +10,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Core is a part of a history.
-//
-// Leaving operations out at will can make any history a violation: drop a write,
-// and its readers return a value that nobody wrote. So a core is the closure of a
-// few seeds, and a closure is faithful: if the history is consistent, so is every
-// closure. One that is a violation therefore shows a true reason.
+// Core is a part of a history, usually the closure of a few seeds. The package comment says why.
 type Core struct {
 	Ops       []int32 // the set of all its operations
 	Seeds     []int32 // the set whose results matter; the others supply the state

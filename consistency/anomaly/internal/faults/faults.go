@@ -1,7 +1,5 @@
 package faults
 
-// This file pairs the notes that start faults with those that end them.
-
 import (
 	"cmp"
 	"slices"

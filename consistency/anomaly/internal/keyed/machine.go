@@ -1,7 +1,5 @@
 package keyed
 
-// This file has the Machine of a Part.
-
 import (
 	"encoding/binary"
 	"fmt"

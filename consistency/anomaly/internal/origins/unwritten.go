@@ -1,7 +1,5 @@
 package origins
 
-// This file has the pattern for a value that nobody had written, and the advice about near misses.
-
 import (
 	"fmt"
 	"slices"

@@ -1,7 +1,5 @@
 package registers
 
-// This file has the patterns for a value that only a compare-and-set can have written.
-
 import (
 	"fmt"
 	"slices"

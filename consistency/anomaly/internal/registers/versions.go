@@ -1,7 +1,5 @@
 package registers
 
-// This file has the patterns that follow paths of hard order, and of who saw which write.
-
 import (
 	"fmt"
 	"slices"

@@ -1,7 +1,5 @@
 package repair
 
-// This file chooses the hypotheses to test, and shares the work among their searches.
-
 import (
 	"slices"
 

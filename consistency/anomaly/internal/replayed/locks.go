@@ -1,7 +1,5 @@
 package replayed
 
-// This file has the pattern for locks and semaphores.
-
 import (
 	"fmt"
 	"slices"

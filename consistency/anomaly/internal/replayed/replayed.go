@@ -1,7 +1,5 @@
 package replayed
 
-// This file has the patterns and stories that need nothing but a Replay.
-
 import (
 	"fmt"
 	"slices"

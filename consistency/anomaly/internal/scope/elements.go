@@ -1,7 +1,5 @@
 package scope
 
-// This file records what the operations of a queue, stack or set do to its elements.
-
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"

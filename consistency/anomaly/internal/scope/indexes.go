@@ -1,7 +1,5 @@
 package scope
 
-// This file has the ways to number an operation other than by its position in the Scope.
-
 import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/internal/algo"

@@ -1,7 +1,5 @@
 package scope
 
-// This file views the operations of a Scope as transactions on cells.
-
 import (
 	"context"
 	"slices"

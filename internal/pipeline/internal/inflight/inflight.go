@@ -1,7 +1,5 @@
 package inflight
 
-// This file turns operations into pending ones.
-
 import (
 	"fmt"
 	"slices"

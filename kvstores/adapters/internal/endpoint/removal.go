@@ -9,9 +9,6 @@ import (
 	"pinyon/harness/adapter"
 )
 
-// This file confirms that the removal of a run's data, which is made at the primary, has reached the other
-// endpoints.
-
 // ErrStillThere is the error about an endpoint that still shows what was removed.
 var ErrStillThere = errors.New("the data is still there")
 
