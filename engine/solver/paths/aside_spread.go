@@ -16,13 +16,16 @@ import (
 // an answer, or one that stands near in the line and may as well stand there; then
 // all begins anew. The result is checked.
 func (a *aside) spread(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
-	for range mostMoved {
+	for moved := range mostMoved {
 		a.budget.Check()
-		whole, line = a.spreadOn(line, h, key, write, initial)
+		var placed int
+		whole, line, placed = a.spreadOn(line, h, key, write, initial)
 		if whole != nil {
 			return whole, ""
 		}
-		if line == nil {
+		// Each attempt sorts the whole key. So give up once the moves are far too dense to last until its end.
+		isTooSlow := moved-spareMoves > 2*mostMoved*placed/len(a.ops)
+		if line == nil || isTooSlow {
 			break
 		}
 	}
@@ -33,11 +36,15 @@ func (a *aside) spread(line []int32, h *hardOrder, key, write []int32, initial f
 const (
 	mostMoved = 100
 	near      = 64
+	// spareMoves allows for a cluster of moves at the start of a key.
+	spareMoves = 8
 )
 
 // spreadOn is spread on one line; without success it returns another line that may
-// serve, or nil.
-func (a *aside) spreadOn(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole, next []int32) {
+// serve, or nil, and how many operations it could put back.
+func (a *aside) spreadOn(
+	line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32,
+) (whole, next []int32, placed int) {
 	s := newSpread(a, line, h)
 	w := &gaps{line: line, runs: map[int32][]run{}, initial: initial}
 	w.hold(key, write)
@@ -57,7 +64,7 @@ func (a *aside) spreadOn(line []int32, h *hardOrder, key, write []int32, initial
 		p := put{gap, -1, x}
 		if !ok || gap > to {
 			if p.gap, p.before = s.spare(x, from, to, key, write, a.avoid[i]); p.before < 0 {
-				return nil, s.move(x, from, to, key, write, a.avoid[i])
+				return nil, s.move(x, from, to, key, write, a.avoid[i]), len(puts)
 			}
 			now[p.gap] = write[p.before]
 		}
@@ -78,9 +85,9 @@ func (a *aside) spreadOn(line []int32, h *hardOrder, key, write []int32, initial
 		}
 	}
 	if !h.obeyed(whole) || !a.kept(whole, key, write, initial) {
-		return nil, nil
+		return nil, nil, 0
 	}
-	return whole, nil
+	return whole, nil, len(a.ops)
 }
 
 // kept reports whether no operation of a finds what it must not.
