@@ -75,13 +75,16 @@ func driftCases() map[string]preparer {
 		"mutex, explained":                 explained(gen.Shape{Model: "mutex", Clients: 5, Ops: 10_000, Stale: true}, ""),
 		"ids, explained":                   repeatedID,
 		"YAML counter, explained": func(ctx context.Context) (benchedCheck, error) {
-			h, _, err := counterThatGoesBack(1)
+			h, _, err := counterThatGoesBack(1, 10_000)
 			return explainedRaw(ctx, h, pinyon.Options{Model: counterModel}, io.Discard), err
 		},
 		"transactions, explained":     explained(transactions, "strong-session-read-committed"),
 		"transactions, dry run":       dryRun(transactions),
 		"polls before an older write": pollsBeforeOlderWrite(1000),
-		"lists, with a proof":         proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
+		"pram":                        generated(gen.Shape{Model: "kv", Clients: 16, Ops: 20_000, Keys: 100}, benchJob{Level: "pram"}),
+		"hints with timeouts": generated(gen.Shape{Model: "kv", Clients: 16, Ops: 20_000, Keys: 100, Crash: .01, Hint: "commit_ts"},
+			benchJob{Oracles: []string{"commit-order"}}),
+		"lists, with a proof": proved(gen.Shape{Model: "list-append", Clients: 10, Ops: 2000, Keys: 20}),
 	}
 }
 
@@ -137,13 +140,13 @@ func repeatedID(ctx context.Context) (benchedCheck, error) {
 const counterModel = "testdata/counter.yaml"
 
 // counterThatGoesBack returns a long history with one late read that is far too low, and the value of that read.
-func counterThatGoesBack(seed uint64) (h *history.Raw, wrong int64, err error) {
-	h, err = gen.Shape{Model: "counter", Clients: 5, Ops: 10_000, Reads: .5, Seed: seed}.History()
+func counterThatGoesBack(seed uint64, ops int) (h *history.Raw, wrong int64, err error) {
+	h, err = gen.Shape{Model: "counter", Clients: 5, Ops: ops, Reads: .5, Seed: seed}.History()
 	if err != nil {
 		return nil, 0, err
 	}
 	records := h.Records()
-	late := records.Ops[9000:]
+	late := records.Ops[ops*9/10:]
 	read := &late[slices.IndexFunc(late, func(op history.Op[history.Value, history.Value]) bool { return op.F == "read" })]
 	right, _ := read.Out.Int64()
 	wrong = right - 200
@@ -155,8 +158,8 @@ func counterThatGoesBack(seed uint64) (h *history.Raw, wrong int64, err error) {
 // and must blame neither the right one, nor later reads whose order is hard to find.
 func TestLongCustomHistoryBlamesTheWrongRead(t *testing.T) {
 	effort.Slow(t)
-	for seed := range uint64(4) {
-		h, wrong, err := counterThatGoesBack(seed)
+	for seed, ops := range []int{10_000, 10_000, 10_000, 10_000, 3000, 3000, 1000, 1000, 300} {
+		h, wrong, err := counterThatGoesBack(uint64(seed), ops)
 		if err != nil {
 			t.Fatal(err)
 		}

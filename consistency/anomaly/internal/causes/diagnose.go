@@ -132,7 +132,7 @@ func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() m
 // short to be worth them.
 func orderWithoutSuspect(e *cores.Explorer) []int32 {
 	suspects := e.Returns(e.Suspects())
-	if len(e.Pool) <= scope.BriefPass || len(suspects) == 0 {
+	if len(e.Pool) <= cores.LargeCore || len(suspects) == 0 {
 		return nil
 	}
 	last := opset.Last(suspects, 1)
