@@ -14,35 +14,36 @@ type Name string
 
 // The anomalies of single operations; docs/reference/glossary.md defines each.
 const (
-	StaleRead        Name = taxonomy.StaleRead
-	Inversion        Name = taxonomy.Inversion
-	Disagreement     Name = taxonomy.Disagreement
-	Divergence       Name = taxonomy.Divergence
-	LostUpdate       Name = taxonomy.LostUpdate
-	Race             Name = taxonomy.Race
-	LostWrite        Name = taxonomy.LostWrite
-	AppliedTwice     Name = taxonomy.AppliedTwice
-	AppliedInPart    Name = taxonomy.AppliedInPart
-	Rollback         Name = taxonomy.Rollback
-	NeverWritten     Name = taxonomy.NeverWritten
-	FailedWrite      Name = taxonomy.FailedWrite
-	FutureRead       Name = taxonomy.FutureRead
-	WrongRefusal     Name = taxonomy.WrongRefusal
-	SessionBroken    Name = taxonomy.SessionBroken
-	CausalityBroken  Name = taxonomy.CausalityBroken
-	OrderCycle       Name = taxonomy.OrderCycle
-	DuplicateElement Name = taxonomy.DuplicateElement
-	LostElement      Name = taxonomy.LostElement
-	FalseEmpty       Name = taxonomy.FalseEmpty
-	FalseFull        Name = taxonomy.FalseFull
-	OverCapacity     Name = taxonomy.OverCapacity
-	OutOfOrder       Name = taxonomy.OutOfOrder
-	TwoHolders       Name = taxonomy.TwoHolders
-	TooManyHolders   Name = taxonomy.TooManyHolders
-	NotHolder        Name = taxonomy.NotHolder
-	HintsConflict    Name = taxonomy.HintsConflict
-	HintsAgainstTime Name = taxonomy.HintsAgainstTime
-	HintsAgainstOwn  Name = taxonomy.HintsAgainstOwn
+	StaleRead         Name = taxonomy.StaleRead
+	Inversion         Name = taxonomy.Inversion
+	Disagreement      Name = taxonomy.Disagreement
+	Divergence        Name = taxonomy.Divergence
+	LostUpdate        Name = taxonomy.LostUpdate
+	Race              Name = taxonomy.Race
+	LostWrite         Name = taxonomy.LostWrite
+	AppliedTwice      Name = taxonomy.AppliedTwice
+	AppliedInPart     Name = taxonomy.AppliedInPart
+	Rollback          Name = taxonomy.Rollback
+	NeverWritten      Name = taxonomy.NeverWritten
+	FailedWrite       Name = taxonomy.FailedWrite
+	FutureRead        Name = taxonomy.FutureRead
+	WrongRefusal      Name = taxonomy.WrongRefusal
+	SessionBroken     Name = taxonomy.SessionBroken
+	CausalityBroken   Name = taxonomy.CausalityBroken
+	OrderCycle        Name = taxonomy.OrderCycle
+	DuplicateElement  Name = taxonomy.DuplicateElement
+	LostElement       Name = taxonomy.LostElement
+	FalseEmpty        Name = taxonomy.FalseEmpty
+	FalseFull         Name = taxonomy.FalseFull
+	OverCapacity      Name = taxonomy.OverCapacity
+	OutOfOrder        Name = taxonomy.OutOfOrder
+	TwoHolders        Name = taxonomy.TwoHolders
+	TooManyHolders    Name = taxonomy.TooManyHolders
+	NotHolder         Name = taxonomy.NotHolder
+	HintsConflict     Name = taxonomy.HintsConflict
+	HintsAgainstTime  Name = taxonomy.HintsAgainstTime
+	HintsAgainstOwn   Name = taxonomy.HintsAgainstOwn
+	HintsAgainstValue Name = taxonomy.HintsAgainstValue
 	// Impossible is a violation that fits none of the patterns above.
 	Impossible Name = taxonomy.Impossible
 )

@@ -55,7 +55,7 @@ func (x *explanations) hintRole(ctx context.Context, p *spec.Part, a *anomaly.An
 // contradictedByHints returns what the hints contradict in a violation that needs them.
 func contradictedByHints(p *spec.Part, a *anomaly.Anomaly) string {
 	switch {
-	case p.Proof != nil && p.Proof.AgainstValues:
+	case p.Proof != nil && p.Proof.AgainstValues, a.Name == anomaly.HintsAgainstValue:
 		return theValues
 	case a.Name == anomaly.HintsConflict:
 		return eachOther

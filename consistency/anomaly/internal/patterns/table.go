@@ -113,6 +113,7 @@ var table = []pattern{
 	{name: "stale in every order", stage: final, revise: staleness.RetellAsBeyondBound},
 	{name: "lost write", stage: final, revise: losses.WithLosses},
 
+	{name: "value against hint", stage: whole, revise: staleness.AgainstOwnHint},
 	{name: "later reads", stage: whole, when: isByValues, revise: staleness.WithLaterReads},
 }
 

@@ -1,0 +1,47 @@
+package staleness
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/engine/spec"
+	"pinyon/internal/taxonomy"
+)
+
+// AgainstOwnHint revises the story of a read that only its hint shows to be stale, if its value does not fit that hint.
+// The read may have returned the newest value, so the lag of the hint would be a false explanation.
+func AgainstOwnHint(s *story.Story) *story.Story {
+	e, x := s.Explorer.Fork(), s.Culprit
+	if s.Name != taxonomy.StaleRead || x < 0 {
+		return nil
+	}
+	isHintedLater := func(w int32) bool {
+		why := e.Reason(x, w)
+		return e.IsUpdate(w) && why != nil && why.Hint
+	}
+	missed := slices.IndexFunc(s.Ops, isHintedLater)
+	if missed < 0 {
+		return nil
+	}
+	later := s.Ops[missed]
+	if e.Registers != nil && e.Registers.Found[x] >= 0 { // the write of the value is the better example
+		if i := slices.IndexFunc(e.Writers(x), isHintedLater); i >= 0 {
+			later = e.Writers(x)[i]
+		}
+	}
+	e.Core = e.Closure(opset.Union([]int32{x, later}))
+	if e.CheckAt(anyLag, e.Core).Kind != spec.Violation ||
+		!cores.Allowed(e.CheckAt(anyLag, cores.Core{Ops: opset.Without(e.Core.Ops, []int32{x})})) {
+		return nil
+	}
+	e.SupportOracles()
+	s = story.New(e, taxonomy.HintsAgainstValue, x, later, x)
+	s.Links = []story.Link{story.HardLink(e.Scope, x, later)}
+	s.SayHidden(s.Links)
+	s.Conclusion = fmt.Sprintf("But the writes up to that hint cannot lead to %s. "+
+		"So the hint does not show what the read saw, or whether it was stale.", s.Ref(x))
+	return s
+}
