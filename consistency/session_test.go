@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/leveldef"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -149,6 +150,15 @@ func (c sessionCase) compare() (sorts []string, err error) {
 		return nil, fmt.Errorf("needs swapped writes: %v, but the notices are %q", needs, v.Notices().Texts())
 	} else if needs {
 		sorts = append(sorts, "swapped")
+	} else if view := c.s.View; v.Kind == spec.Consistent && extra == nil && !view.NoRealTime() {
+		inTime := func(a, b int32) bool {
+			return !view.Read[a] && !view.Read[b] && view.Key[a] == view.Key[b] && a != b &&
+				view.Clock().ReturnedBefore(int(a), int(b))
+		}
+		needs := !allowed(inTime, c.names...)
+		if remark.WritesAgainstTime.In(v.Remarks) != needs {
+			return nil, fmt.Errorf("needs writes against real time: %v, but the notices are %q", needs, v.Notices().Texts())
+		}
 	}
 	return sorts, cmp.Or(err, c.verify(level.Name, v, extra))
 }

@@ -165,6 +165,8 @@ func sessionGuarantees(l *consistency.Ladder) string {
 		}
 	}
 	switch each := len(hold) > 0 && len(fail)+len(open) == 0; {
+	case together == spec.Consistent && l.Swapped != "":
+		return "all hold, but " + l.Swapped
 	case together == spec.Consistent:
 		return "all hold"
 	case each && broken != nil:

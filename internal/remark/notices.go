@@ -100,3 +100,6 @@ var (
 
 // Dispute says that the checker of the test that recorded the history has reached another verdict.
 var Dispute = OtherCheck.About("the test's own checker")
+
+// WritesAgainstTime says that a pass needs a write to follow one that began after it had returned.
+var WritesAgainstTime = StrongerLevelFails.About("writes against real time")

@@ -23,6 +23,8 @@ type Ladder struct {
 	// Strongest are the levels that allow the history and that no stronger one
 	// with a verdict allows.
 	Strongest []string
+	// Swapped is the notice that the level session holds only if writes ignore real time, or "".
+	Swapped string
 	// SmallestK is the least k for which bounded staleness by versions allows
 	// it, SmallestT the least bound in time; 0 and -1: none was found, for the
 	// reasons NoK and NoT.
@@ -93,10 +95,24 @@ func climbSingleOperations(ctx context.Context, s *spec.Subject, o strategy.Opti
 		l.Rungs = append(l.Rungs, rung)
 	}
 	l.fillStrongest()
+	l.findSwapped(ctx, s, o)
 	if err := l.measure(ctx, s, o); err != nil {
 		return nil, err
 	}
 	return l, l.bounds(ctx, s, o)
+}
+
+// findSwapped fills in Swapped. The checks of the rungs give no notices.
+func (l *Ladder) findSwapped(ctx context.Context, s *spec.Subject, o strategy.Options) {
+	if l.verdictAt("session") != spec.Consistent || l.verdictAt("real-time-writes") == spec.Consistent {
+		return
+	}
+	session, _ := levels.LookupLevel("session")
+	if v, err := strategy.CheckSubject(ctx, s, session, o); err == nil {
+		if i := slices.IndexFunc(v.Remarks, remark.WritesAgainstTime.Is); i >= 0 {
+			l.Swapped = v.Remarks[i].Text
+		}
+	}
 }
 
 func oracleNames(o strategy.Options) []string {
