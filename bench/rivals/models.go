@@ -93,7 +93,7 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 	}
 	names, ok := kinds[model]
 	if !ok {
-		return m, nil, fmt.Errorf("there is no model %q here", model)
+		return m, nil, fmt.Errorf("the model %q has not been written for Porcupine", model)
 	}
 	if h.Header.Ties == history.TiesPrecede || raw.Clock().OutsideSkew() > 0 {
 		return m, nil, fmt.Errorf("%s: ties that precede and clock errors are not Porcupine's", h.Path)

@@ -60,7 +60,7 @@ func benchHints(ctx context.Context, console *cli.Console, r *runner, files []st
 	if !h.progress.Live() { // there is no terminal on which to draw progress
 		console.Say("measuring %s, with up to %v for each check", phrase.Count(len(scenarios), "case"), opts.Budget)
 	}
-	h.setUpTable(ctx)
+	h.setUpTable(ctx, scenarios)
 	for i := 0; i < len(scenarios) && ctx.Err() == nil; i++ {
 		h.stage = fmt.Sprintf("%d of %d: %s", i+1, len(scenarios), scenarios[i].Name)
 		if err := h.measureScenario(ctx, &scenarios[i]); err != nil && ctx.Err() == nil {
@@ -119,7 +119,7 @@ func (h *hintsRun) note(format string, args ...any) {
 
 // setUpTable sets the heading and the columns of the table. Unless --rival names a program, it builds Porcupine
 // from a clone of Pinyon's repository. If that fails, the suite runs without Porcupine.
-func (h *hintsRun) setUpTable(ctx context.Context) {
+func (h *hintsRun) setUpTable(ctx context.Context, scenarios []hintScenario) {
 	_, modelCommand := h.console.ChosenModel()
 	clock := "CPU"
 	if len(modelCommand) > 0 {
@@ -132,7 +132,11 @@ func (h *hintsRun) setUpTable(ctx context.Context) {
 	for _, v := range h.variants {
 		h.table.Columns = append(h.table.Columns, v.Column)
 	}
-	if h.flags.Rival != "" || len(modelCommand) > 0 { // Porcupine cannot use a model program
+	custom := algo.Count(scenarios, func(s hintScenario) bool { return s.hasCustomModel })
+	if custom > 0 {
+		h.note("Porcupine cannot run YAML models or model programs.")
+	}
+	if h.flags.Rival != "" || custom == len(scenarios) {
 		return
 	}
 	const howToGetPorcupine = "To measure Porcupine too, run the same command in a clone of Pinyon, " +
@@ -192,7 +196,7 @@ func (h *hintsRun) measureScenario(ctx context.Context, scenario *hintScenario) 
 			return fmt.Errorf("%s: %w", c.name, err)
 		}
 		// Porcupine uses no hints, so it is compared with the variant "Pinyon without hints".
-		if v.Column == hintbench.Pinyon && h.flags.Rival != "" {
+		if v.Column == hintbench.Pinyon && h.flags.Rival != "" && !scenario.hasCustomModel {
 			h.progress.Draw(h.stage + ": Porcupine")
 			if err := h.measureRival(ctx, scenario, &row); err != nil || ctx.Err() != nil {
 				return cmp.Or(err, ctx.Err())

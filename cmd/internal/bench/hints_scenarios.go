@@ -46,6 +46,8 @@ type hintScenario struct {
 	files []string  // the paths of the histories, unless they are generated
 
 	recording *hintbench.Recording // the history, if it is a built-in recording of a real system
+
+	hasCustomModel bool // its model is a YAML file or a program
 }
 
 // isUserHistory reports whether the scenario is a history of the user's. Only the suite's own belong to a group.
@@ -280,6 +282,8 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 	if err != nil {
 		return s, err
 	}
+	_, modelCommand := r.console.ChosenModel()
+	s.hasCustomModel = pinyon.IsFile(h.Header.Model) || len(modelCommand) > 0
 	s.Name = path
 	s.Recheck = pipe + cli.Repeat(r.flags.Question, "check", files...).String()
 	s.files = []string{filepath.Join(dir, "history.jsonl")}
