@@ -26,7 +26,7 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 	if recorded.Read == nil && d.asksReads() {
 		return rule.ErrCannotTell
 	}
-	if err := d.checkHints(recorded, r); err != nil {
+	if err := cmp.Or(d.checkGTIDs(recorded), d.checkHints(recorded, r)); err != nil {
 		return err
 	}
 	v, ranked := d.readHints(recorded)

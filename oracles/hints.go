@@ -8,10 +8,12 @@ package oracles
 // get the recorded View, and read it themselves (package rule).
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -58,7 +60,7 @@ func (d *document) comparedHints() []string {
 // counts reports whether the type of a field allows that the difference of two values is a number of entries.
 func (d *document) counts(name string) bool {
 	pattern := d.declared.Notations[name]
-	return pattern == "" || pattern == "hex"
+	return pattern == "" || pattern == "hex" || pattern == "gtid"
 }
 
 // countsEntries reports whether a part of d other than its gaps depends on the distance between two hints.
@@ -173,6 +175,83 @@ func (d *document) checkHints(v *history.View, r *order.Rules) error {
 	return nil
 }
 
+// mayOrderByGTIDs reports whether d would take GTIDs in the named hint for the positions of one log. That includes the
+// patterns that a user is likely to write for them.
+func (d *document) mayOrderByGTIDs(name string) bool {
+	pattern := d.declared.Notations[name]
+	isLikely := slices.Contains([]string{"int-int-int", "skip-skip-int", "skip:int", "skip:skip-int"}, pattern)
+	sortsByIt := d.orderBy != nil && len(d.orderBy.write) == 1 && slices.Contains(d.comparedHints(), name)
+	return pattern == "gtid" || sortsByIt && (isLikely || d.declared.Fields == nil)
+}
+
+// checkGTIDs returns an error about the first GTID that d cannot compare with the earlier ones of its scope. To compare
+// it anyway could hide a violation, or invent one.
+func (d *document) checkGTIDs(v *history.View) error {
+	names := algo.Filter(v.Hints.Names(), d.mayOrderByGTIDs)
+	logs := map[string]*gtidLog{}
+	for op := range int32(v.N) {
+		for _, name := range names {
+			text, _ := v.Hints[name].Str(op)
+			id, isGTID := notation.ParseGTID(text)
+			if !isGTID {
+				continue
+			}
+			group, isCompared := d.identity(v, op, d.shardHints)
+			if !d.allKeys {
+				group = v.KeyName[v.Key[op]]
+			}
+			if logs[group] == nil {
+				logs[group] = &gtidLog{highest: id, serverOf: map[int64]int64{}}
+			}
+			typ := d.declared.Notations[name]
+			problem, advice := logs[group].add(id, typ, v.Info[op])
+			if problem != "" && strings.HasSuffix(typ, "int") {
+				advice += ". If the hint is no GTID, write decimal for the last int of its type"
+			}
+			if problem != "" && isCompared {
+				hint := order.UnreadableHint{Op: op, Index: v.Ops[op], Name: name, Problem: problem, Advice: advice}
+				hint.Value = recordedText(v.Hints[name], op)
+				return &hint
+			}
+		}
+	}
+	return nil
+}
+
+// gtidLog remembers the GTIDs that an oracle compares with each other.
+type gtidLog struct {
+	highest  notation.GTID
+	serverOf map[int64]int64 // by number
+}
+
+// add takes the next GTID, whose hint has the given type, and says what is wrong with it, if anything.
+func (l *gtidLog) add(id notation.GTID, typ string, isPending bool) (problem, advice string) {
+	const recordOneLog = "Record only the part for the UUID or domain of the writes. If they have several, as after " +
+		"a failover of MySQL, check each by itself, or pass --oracle none"
+	switch {
+	case id.Log == "":
+		return "is a GTID set with no single position, since it has holes, or several UUIDs, tags or domains",
+			recordOneLog + ". To avoid holes, set replica_preserve_commit_order=ON"
+	case typ == "int-int-int": // other stores print this too, so only a failover gives a GTID away
+		if id.Log == l.highest.Log && id.Server < l.highest.Server && id.Number > l.highest.Number {
+			return "looks like a GTID of MariaDB after a failover, whose server id says nothing about order",
+				"Declare it as gtid"
+		}
+	case id.Log != l.highest.Log:
+		return "is a GTID that cannot be compared with those of the UUID or domain " + l.highest.Log, recordOneLog
+	case isPending: // its number may have gone to another write
+		return "", ""
+	case cmp.Or(l.serverOf[id.Number], id.Server) != id.Server && !strings.Contains(typ, "skip"):
+		return fmt.Sprintf("repeats the number of a GTID of server %d, so the log has forked", l.serverOf[id.Number]),
+			"A failover has lost transactions, or two servers took writes. To see what clients lost, pass --oracle none"
+	}
+	l.serverOf[id.Number] = id.Server
+	if id.Number > l.highest.Number {
+		l.highest = id
+	}
+	return "", ""
+}
+
 // firstMisfit returns the first operation whose hint is not of the declared type, or -1. It also says what is wrong
 // with the value, and what to do.
 func (d *document) firstMisfit(name string, column *history.Column) (op int32, problem, advice string) {
@@ -188,12 +267,11 @@ func (d *document) firstMisfit(name string, column *history.Column) (op int32, p
 			problem = fmt.Sprintf("is not written as %s (such as %q)", written, written.Example())
 		}
 		text, _ := column.Text(op)
+		advice = "Correct the type under fields, or the recording"
 		if guess := notation.Guess(text); guess != nil && guess.String() != written.String() {
-			advice = fmt.Sprintf("If the store writes %s like that, declare it as %s. ", name, guess)
-		} else {
-			advice = "Correct the type under fields, or the recording. "
+			advice = fmt.Sprintf("If the store writes %s like that, declare it as %s", name, guess)
 		}
-		return op, problem, advice + "For an operation without the hint, record null or leave it out"
+		return op, problem, advice + ". For an operation without the hint, record null or leave it out"
 	}
 	return -1, "", ""
 }
@@ -219,10 +297,7 @@ func recordedText(column *history.Column, op int32) string {
 	} else if _, isString := column.Str(op); isString {
 		text = strconv.Quote(text)
 	}
-	if runes := []rune(text); len(runes) > maxLength {
-		text = string(runes[:maxLength]) + "..."
-	}
-	return phrase.Printable(text)
+	return phrase.Printable(phrase.Clip(text, maxLength))
 }
 
 // numberOf returns the named hint of op as an integer, which two spellings of one position share. ok is false for a

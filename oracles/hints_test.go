@@ -50,6 +50,10 @@ func spellings() []spelling {
 		}},
 		{"hex/hex", func(n, variant int64) history.Value { return text("%X/%0*X", 15*(n/3), int(8*variant), 9*(n%3)) }},
 		{"int-int", func(n, _ int64) history.Value { return text("%d-%d", 9+n/3, 9+n%3) }},
+		{"gtid", func(n, _ int64) history.Value { return text("0-%d-%d", 1+(n+1)/2%2, 8+n) }}, // with failovers
+		{"gtid", func(n, variant int64) history.Value {
+			return text("%s:%s%d", uuidA, []string{"", "1-"}[variant], 8+n)
+		}},
 		{"int:int...", func(n, _ int64) history.Value { return text("12:%d%s", 9+n/2, []string{"", ":-1"}[n%2]) }},
 	}
 }
@@ -391,6 +395,56 @@ func TestUnreadableHints(t *testing.T) {
 		}
 		if hint == nil || hint.Op != 2 || !strings.Contains(hint.Error(), c.want) {
 			t.Errorf("%v: got %v", c, hint)
+		}
+	}
+}
+
+const (
+	uuidA = "3e11fa47-71ca-11e1-9e33-c80aa9429562"
+	uuidB = "6c0d52aa-1f3b-11f0-8a41-5254000c1d2e"
+)
+
+func TestGTIDsMustBeInOneLog(t *testing.T) {
+	const noPosition, otherLog = "no single position", "cannot be compared with those of the UUID or domain"
+	for _, c := range []struct{ typ, first, second, want string }{
+		{"gtid", "0-2-9", "0-1-10", ""},
+		{"gtid", "0-2-9", "1-2-10", otherLog + " 0"},
+		{"gtid", "0-2-9", "0-2-10,1-2-3", noPosition},
+		{"gtid", "0-2-9", "0-1-9", "server 2, so the log has forked"},
+		{"gtid", uuidA + ":1", strings.ToUpper(uuidA) + ":1-9", ""},
+		{"gtid", uuidA + ":t_1:1", uuidA + ":T_1:1-9", ""},
+		{"gtid", uuidA + ":9", uuidB + ":1", otherLog},
+		{"gtid", uuidA + ":9", uuidA + ":tag:10", otherLog},
+		{"gtid", uuidA + ":9", uuidA + ":1-5:7-9", noPosition},
+		{"gtid", uuidA + ":9", uuidA + ":5:7", noPosition},
+		{"gtid", uuidA + ":9", uuidA + ":5-9", noPosition},
+		{"gtid", uuidA + ":9", uuidA + ":1-9:tag:1-3", noPosition},
+		{"gtid", uuidA + ":9", uuidA + ":1-9,\n" + uuidB + ":1", noPosition},
+		{"skip:int", uuidA + ":9", uuidB + ":10", "write decimal for the last int"},
+		{"skip:decimal", uuidA + ":9", uuidB + ":10", ""},
+		{"skip:int", "east:9", "west:10", ""},
+		{"skip:skip-int", uuidA + ":1-9", uuidA + ":5-9", noPosition},
+		{"skip-skip-int", "0-2-9", "1-2-10", otherLog},
+		{"int-int-int", "0-2-9", "0-1-10", "Declare it as gtid"},
+		{"int-int-decimal", "0-2-9", "0-1-10", ""},
+		{"int-int-int", "0-1-9", "0-2-1", ""},
+		{"int-int-int", "0-2-9", "1-1-10", ""},
+	} {
+		v := puts(t, fmt.Sprintf(`{"shard":"a","p":%q,"index":%[1]q}`, c.first),
+			fmt.Sprintf(`{"shard":"b","p":%q,"index":%[1]q}`, c.second))
+		oracles := []order.Oracle{loadSpelled(t, spelling{typ: c.typ}, "order_by: p")}
+		if c.typ == "gtid" {
+			oracles = append(oracles, appliedIndex().oracle, loadSpelled(t, spelling{typ: c.typ}, "hard: [a.p < b.p]"))
+		}
+		for _, o := range oracles {
+			r, err := apply(o, v)
+			if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) || r.Unreadable != nil {
+				t.Errorf("%v, with oracle %s: got %v and %v", c, o.Name, err, r.Unreadable)
+			}
+		}
+		_, err := apply(loadSpelled(t, spelling{typ: c.typ}, "order_by: p\nscope: {same: shard}"), v)
+		if (err != nil) != (c.want == noPosition) {
+			t.Errorf("%v, in two shards: got %v", c, err)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 const types = "a type must be int, hex, decimal, time, a pattern of these such as hex/hex or int-int, " +
-	"string, [int] or {string: int}"
+	"gtid, string, [int] or {string: int}"
 
 const head = "oracle: x\nversion: 1\nfields: {rev: int, idx: int, seq: [int], who: string}\n"
 
@@ -88,7 +88,7 @@ var loadErrors = []struct{ name, text, want string }{
 	{"ties alone", head + "ties: concurrent\n", "o.yaml:4:7: ties requires order_by"},
 	{"only", head + "order_by: rev\nonly: put\n", "o.yaml:5:7: only must be a list of operation names, e.g. [append, put]"},
 	{"undeclared", head + "order_by: rve\n", "o.yaml:4:11: undeclared field rve (did you mean rev?); declare it under fields, e.g. {rve: int}"},
-	{"order by text", head + "order_by: [rev, who]\n", "o.yaml:4:17: order_by needs integers or arrays of integers, but who is a string; declare how its numbers are written, such as time, hex/hex or int-int"},
+	{"order by text", head + "order_by: [rev, who]\n", "o.yaml:4:17: order_by needs integers or arrays of integers, but who is a string; declare how its numbers are written, such as time, gtid, hex/hex or int-int"},
 	{"order by nothing", head + "order_by: []\n", "o.yaml:4:11: order_by takes a field, a list of fields, or {write: field, read: field}"},
 	{"half by kind", head + "order_by: {read: rev}\n", "o.yaml:4:11: order_by needs write, and read too if it orders reads"},
 	{"kind typo", head + "order_by: {wirte: rev, read: idx}\n", "o.yaml:4:12: order_by has no key wirte (did you mean write?); its keys are write, read"},

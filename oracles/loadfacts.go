@@ -187,7 +187,7 @@ func (l *loader) writeAndRead(n *strictyaml.Node, what string, types ...rule.Typ
 // sameType reports whether two fields are declared alike.
 func (l *loader) sameType(a, b string) bool {
 	d := l.doc.declared
-	return d.Fields[a] == d.Fields[b] && d.Notations[a] == d.Notations[b]
+	return d.Fields[a] == d.Fields[b] && l.doc.notationOf(a).ComparesWith(l.doc.notationOf(b))
 }
 
 func (l *loader) deps(root *strictyaml.Node) (err error) {

@@ -104,7 +104,7 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 		}
 		if typ == rule.Str {
 			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string; "+
-				"declare how its numbers are written, such as time, hex/hex or int-int", name)
+				"declare how its numbers are written, such as time, gtid, hex/hex or int-int", name)
 		}
 		if typ == rule.Object {
 			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is an object; for a vector clock, write the rule a.%[1]s < b.%[1]s", name)

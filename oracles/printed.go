@@ -140,7 +140,7 @@ func numbersOf(texts []string, written *notation.Notation) (numbers []int64, are
 		if !areRanks {
 			var fits bool
 			numbers[i], fits = written.Int64(text)
-			areRanks = !fits || !strings.HasPrefix(text, "0x")
+			areRanks = !fits || !strings.HasPrefix(text, "0x") && written.String() != "gtid"
 		}
 	}
 	if areRanks {
@@ -170,6 +170,9 @@ func (d *document) noteUnreadHints(recorded, read *history.View, r *order.Rules)
 			hint := order.UnreadableHint{
 				Op: op, Index: recorded.Ops[op], Name: name, Value: recordedText(column, op),
 				Advice: "Record all positions in one well-known notation, or declare theirs in an oracle file",
+			}
+			if guess := notation.Guess(printedText(column, op)); guess != nil {
+				hint.Advice += ", where this one is " + guess.String()
 			}
 			if !isUnusable {
 				hint.Problem = "is not an integer of 64 bits"

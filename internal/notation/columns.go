@@ -11,9 +11,9 @@ func (n *Notation) KeyOf(c *history.Column, op int32) (key string, ok bool) {
 }
 
 // textOf returns the text of the hint that operation op has in c, or "" if it has none that this notation can read.
-// Only int and decimal can read a number. Its digits are not hexadecimal, and 1.10 is the same number as 1.1.
+// Only int, decimal and gtid can read a number. Its digits are not hexadecimal, and 1.10 is the same number as 1.1.
 func (n *Notation) textOf(c *history.Column, op int32) (text string) {
-	if n.pattern == "int" || n.pattern == "decimal" {
+	if n.pattern == "int" || n.pattern == "decimal" || n.pattern == "gtid" {
 		text, _ = c.Text(op)
 	} else {
 		text, _ = c.Str(op)

@@ -14,13 +14,14 @@ import (
 type Notation struct {
 	pattern    string
 	numbers    []numberReader // nil for a part that is skipped
+	words      []string       // of the parts that are not skipped
 	separators []byte         // separators[k] stands between numbers[k] and numbers[k+1]
 	// repeats says that the last separator and number may come again, any number of times.
 	repeats bool
 }
 
 // Words are the kinds of number that a pattern can name.
-var Words = []string{"int", "hex", "decimal", "time"}
+var Words = []string{"int", "hex", "decimal", "time", "gtid"}
 
 // separators are the characters that a pattern may have between two words.
 const separators = "-/:._,;+@#|="
@@ -31,7 +32,7 @@ const skip = "skip"
 
 // Parse returns the notation of a pattern, or nil if it is malformed. A pattern is one of the Words, or several with
 // one separator between each two. If several are followed by "...", a position may have more numbers like the last.
-// Some of the words may be "skip".
+// Some of the words may be "skip". The word "gtid" must stand alone.
 func Parse(pattern string) *Notation {
 	n := &Notation{pattern: pattern}
 	rest, repeats := strings.CutSuffix(pattern, "...")
@@ -42,7 +43,9 @@ func Parse(pattern string) *Notation {
 			end = len(rest)
 		}
 		read := readerOf[rest[:end]]
-		if read == nil && rest[:end] != skip {
+		if read != nil {
+			n.words = append(n.words, rest[:end])
+		} else if rest[:end] != skip {
 			return nil
 		}
 		n.numbers = append(n.numbers, read)
@@ -52,8 +55,8 @@ func Parse(pattern string) *Notation {
 		n.separators = append(n.separators, rest[end])
 		rest = rest[end+1:]
 	}
-	hasNumber := slices.ContainsFunc(n.numbers, func(read numberReader) bool { return read != nil })
-	if !hasNumber || repeats && (len(n.numbers) == 1 || n.numbers[len(n.numbers)-1] == nil) {
+	joinsGTID := len(n.numbers) > 1 && slices.Contains(n.words, "gtid")
+	if n.words == nil || joinsGTID || repeats && (len(n.numbers) == 1 || n.numbers[len(n.numbers)-1] == nil) {
 		return nil
 	}
 	return n
@@ -65,13 +68,18 @@ var Int = Parse("int")
 // String returns the pattern.
 func (n *Notation) String() string { return n.pattern }
 
+// ComparesWith reports whether both notations hold the same kinds of number, whatever stands between those.
+func (n *Notation) ComparesWith(other *Notation) bool {
+	return slices.Equal(n.words, other.words) && n.repeats == other.repeats
+}
+
 // IsInteger reports whether a position is one integer. A time is its nanoseconds since 1970.
 func (n *Notation) IsInteger() bool { return len(n.numbers) == 1 && n.pattern != "decimal" }
 
 // Example returns a position in this notation, for messages.
 func (n *Notation) Example() string {
 	return strings.NewReplacer("int", "17", "hex", "16B3748", "decimal", "17.25", "time", "2026-01-31T12:00:00.25Z",
-		skip, "name", "...", "").Replace(n.pattern)
+		"gtid", "0-1-17", skip, "name", "...", "").Replace(n.pattern)
 }
 
 // Key returns the key of the position that text writes. ok is false if text is not in this notation. A position
@@ -83,7 +91,9 @@ func (n *Notation) Key(text string) (key string, ok bool) {
 		if !ok {
 			return "", false
 		}
-		encoded = appendKey(encoded, number)
+		if number != "" {
+			encoded = appendKey(encoded, number)
+		}
 		isComplete := k+1 >= len(n.numbers)
 		if isComplete && rest == "" {
 			return string(encoded), true
@@ -95,7 +105,7 @@ func (n *Notation) Key(text string) (key string, ok bool) {
 	}
 }
 
-// readPart is the numberReader of part k. A part that is skipped counts as 0.
+// readPart is the numberReader of part k. A part that is skipped has the number "".
 func (n *Notation) readPart(k int, text string) (number, rest string, ok bool) {
 	if read := n.numbers[k]; read != nil {
 		return read(text)
@@ -104,7 +114,7 @@ func (n *Notation) readPart(k int, text string) (number, rest string, ok bool) {
 	if k < len(n.separators) {
 		end = max(0, strings.IndexByte(text, n.separators[k]))
 	}
-	return "0", text[end:], end > 0
+	return "", text[end:], end > 0
 }
 
 // Int64 returns the integer that text writes, if the notation IsInteger and the integer fits in 64 bits.
@@ -118,7 +128,7 @@ func (n *Notation) Int64(text string) (int64, bool) {
 }
 
 // wellKnown are the notations that Guess tries, in order.
-var wellKnown = algo.Map([]string{"int", "hex", "decimal", "time", "int-int", "int:int...", "hex/hex"}, Parse)
+var wellKnown = algo.Map([]string{"int", "hex", "decimal", "time", "int-int", "int:int...", "hex/hex", "gtid"}, Parse)
 
 // versionstampDigits is the length of a versionstamp of FoundationDB or Deno KV.
 const versionstampDigits = 20

@@ -10,6 +10,8 @@ import (
 	"testing"
 )
 
+const uuid = "3E11FA47-71CA-11E1-9E33-C80AA9429562"
+
 func TestOrderOfPositions(t *testing.T) {
 	// Each list ascends, and " = " joins the spellings of one position.
 	for pattern, ascending := range map[string][]string{
@@ -23,6 +25,7 @@ func TestOrderOfPositions(t *testing.T) {
 		"skip.int:int":      {"binlog.000009:900 = mysql-bin.9:900", "binlog.000009:1000", "binlog.000010:4"},
 		"skip:int#int#skip": {"1:1#9#1=20 = 0:1#9#1=1#2=7", "1:1#10#1=1"},
 		"int-skip-int":      {"0-2-9", "0-1-10 = 0-2-10"},
+		"gtid":              {"0", "0-2-9", "0-1-10 = 0-2-10", uuid + ":11 = " + uuid + ":1-11", uuid + ":tag:1-12"},
 		"int#int=int":       {"1#1=9", "1#1=10"},
 		"time-hex":          {"2026-01-31T12:00:00Z-0009", "2026-01-31T12:00:00Z-000A"},
 		"time": {"0001-01-01T00:00:00Z", "1969-12-31T23:59:59.5Z", "1970-01-01T00:00:00Z",
@@ -58,6 +61,7 @@ func TestMalformedInput(t *testing.T) {
 		"hex":        {"", "0x", "-1", "g"},
 		"decimal":    {"1.", ".5", "1e", "1e99999999999", "NaN"},
 		"hex/hex":    {"0", "0/", "/0", "0-1", "0/1/2"},
+		"gtid":       {"", "9", "0-1", "0-1-0", "2026-01-31", "0-1-9,1-1-9", "a:9", uuid, uuid + ":0", uuid + ":2-9"},
 		"skip:int":   {"1", ":1", "a:"},
 		"int:int...": {"1", "1:2:", "1:2-3"},
 		"time":       {"2026-01-31", "2026-01-31T12:00:00", "2026-02-30T12:00:00Z", "2026-01-31T12:00:00.0123456789Z"},
@@ -70,6 +74,7 @@ func TestMalformedInput(t *testing.T) {
 	}
 	for _, pattern := range []string{
 		"", "int...", "int-", "-int", "int--int", "int int", "hex/string", "skip", "skip-skip", "int:skip...",
+		"skip:gtid", "gtid...",
 	} {
 		if Parse(pattern) != nil {
 			t.Errorf("%q should be no pattern", pattern)

@@ -17,7 +17,9 @@ import (
 type numberReader func(text string) (number, rest string, ok bool)
 
 // readerOf has the reader for each of the Words.
-var readerOf = map[string]numberReader{"int": readInt, "hex": readHex, "decimal": readDecimal, "time": readTime}
+var readerOf = map[string]numberReader{
+	"int": readInt, "hex": readHex, "decimal": readDecimal, "time": readTime, "gtid": readGTID,
+}
 
 const decimalDigits = "0123456789"
 
@@ -78,6 +80,44 @@ func readTime(text string) (number, rest string, ok bool) {
 	nanoseconds.Mul(nanoseconds, big.NewInt(int64(time.Second)))
 	nanoseconds.Add(nanoseconds, big.NewInt(int64(t.Nanosecond())))
 	return nanoseconds.String(), text[len(written):], err == nil
+}
+
+// GTID is a global transaction ID, as described by "GTID Format and Storage" in MySQL's manual, and by "Global
+// Transaction ID" in MariaDB's.
+type GTID struct {
+	Log    string // MariaDB's domain, or MySQL's UUID with its tag; each counts its transactions from 1
+	Server int64  // MariaDB's server id, which changes in a failover while the count goes on
+	Number int64
+}
+
+const mysqlLog = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?::[a-z_]\w*)?`
+
+var (
+	// MariaDB prints domain-server-9. MySQL prints uuid:9 or uuid:tag:9, and uuid:1-9 for all transactions up to there.
+	oneGTID = lazyregexp.New(`^(?:(\d+)-([1-9]\d*)-|(` + mysqlLog + `):(?:1-)?)([1-9]\d{0,17})$`)
+	gtidSet = lazyregexp.New(`^(?:\d+-\d+-\d+,[-\d,\s]+$|` + mysqlLog + `:\d+[-:,])`)
+)
+
+// ParseGTID reports whether text is a GTID or a set of them. It returns the last one, or the zero GTID if the set has
+// holes or several logs.
+func ParseGTID(text string) (last GTID, ok bool) {
+	if !strings.Contains(text, "-") { // most hints have none, and the patterns are slow
+		return GTID{}, false
+	}
+	text = strings.ToLower(strings.TrimSpace(text))
+	parts := oneGTID().FindStringSubmatch(text)
+	if parts == nil {
+		return GTID{}, gtidSet().MatchString(text)
+	}
+	server, _ := strconv.ParseInt(parts[2], 10, 64)
+	number, _ := strconv.ParseInt(parts[4], 10, 64)
+	return GTID{Log: parts[1] + parts[3], Server: server, Number: number}, true
+}
+
+// readGTID keeps only the Number, so the caller must see to it that there is one Log. A plain 0 precedes all GTIDs.
+func readGTID(text string) (number, rest string, ok bool) {
+	last, _ := ParseGTID(text)
+	return strconv.FormatInt(last.Number, 10), "", last.Number > 0 || text == "0"
 }
 
 // The first byte of the key of a number.

@@ -13,7 +13,7 @@ import (
 type Declarations struct {
 	Fields Fields
 	// Notations has the pattern of each field that was declared with one, such as "hex/hex". The field's type is Int
-	// if the pattern is hex or time, and otherwise Position.
+	// if the pattern is hex, time or gtid, and otherwise Position.
 	Notations map[string]string
 	Lists     map[string][]int64
 }
@@ -41,7 +41,7 @@ func ReadDeclarations(f *strictyaml.File, n *strictyaml.Node) (Declarations, err
 }
 
 const oracleTypes = "a type must be int, hex, decimal, time, a pattern of these such as hex/hex or int-int, " +
-	"string, [int] or {string: int}"
+	"gtid, string, [int] or {string: int}"
 
 // adviceOnType proposes a type in place of an unknown one, or returns "".
 func adviceOnType(text string) string {

@@ -28,7 +28,7 @@ func (c *compiler) matchNotations(l, r *operand) error {
 	if l.typ != Position || r.typ != Position || c.notations[l.name] == nil || c.notations[r.name] == nil {
 		return nil
 	}
-	if left, right := c.notations[l.name].String(), c.notations[r.name].String(); left != right {
+	if left, right := c.notations[l.name], c.notations[r.name]; !left.ComparesWith(right) {
 		return c.errorf(r.at, "%s is written as %s and %s as %s, so they cannot be compared",
 			l.name, left, r.name, right)
 	}

@@ -83,14 +83,14 @@ func idText(l history.Literal) string {
 }
 
 // notationOfID returns the notation of l, or nil if l is no id. A time or a decimal is none, since a send that returns
-// one more likely reports when or how fast it was done.
+// one more likely reports when or how fast it was done. Nor is a GTID, whose key leaves out its log.
 func notationOfID(l history.Literal) *notation.Notation {
 	if kind := l.Kind(); kind != history.KindString && kind != history.KindBigInt {
 		return nil
 	}
 	text := idText(l)
 	n := notation.Guess(text)
-	if n == nil || strings.HasPrefix(text, "-") || slices.Contains([]string{"time", "decimal"}, n.String()) {
+	if n == nil || strings.HasPrefix(text, "-") || slices.Contains([]string{"time", "decimal", "gtid"}, n.String()) {
 		return nil
 	}
 	if value, fits := n.Int64(text); fits && value < endOffset && n.String() == "int" {
