@@ -4,6 +4,7 @@ package oracles
 
 import (
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -32,20 +33,9 @@ func (c *lackingCount) add(v *history.View, i int32, lacksHint bool) {
 // hints. A few operations without hints are common, but a whole kind without them means that the oracle tests far less
 // than the user believes.
 func noteGap(v *history.View, r *order.Rules, reads bool, needs string, hasHints order.Filter) {
-	if v.Read == nil {
-		return
-	}
-	found := false
-	for i := range int32(v.N) {
-		if v.Info[i] || v.Read[i] != reads {
-			continue
-		}
-		if hasHints(i) {
-			return
-		}
-		found = true
-	}
-	if found {
+	isOfKind := func(op int32) bool { return !v.Info[op] && v.Read[op] == reads }
+	isHinted := func(op int32) bool { return isOfKind(op) && hasHints(op) }
+	if v.Read != nil && slices.ContainsFunc(v.Positions(), isOfKind) && !slices.ContainsFunc(v.Positions(), isHinted) {
 		r.Gaps = append(r.Gaps, order.Gap{Reads: reads, Needs: needs})
 	}
 }

@@ -1,8 +1,6 @@
 package oracles
 
 import (
-	"fmt"
-
 	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
@@ -28,12 +26,4 @@ const intOrInts = ^rule.Type(0)
 
 func anyParts(names []string) []part {
 	return algo.Map(names, func(name string) part { return part{name, intOrInts} })
-}
-
-// either names the hint of writes and that of reads, which may be one.
-func either(write, read string) string {
-	if write == read {
-		return write
-	}
-	return fmt.Sprintf("%s (writes) or %s (reads)", write, read)
 }

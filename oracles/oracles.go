@@ -36,8 +36,16 @@ func registry() []builtin {
 
 // native makes an entry of the registry from what it adds, in order.
 func native(name, doc string, allKeys bool, hints []string, adds ...func(*history.View, *order.Rules) error) builtin {
+	addAll := func(v *history.View, r *order.Rules) error {
+		for _, add := range adds {
+			if err := add(v, r); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
 	return builtin{Info{name, doc, hints}, order.Oracle{
-		Name: name, AllKeys: allKeys, Order: steps(adds...), Text: name, Hints: hints, Assumptions: assumptionsOf(name),
+		Name: name, AllKeys: allKeys, Order: addAll, Text: name, Hints: hints, Assumptions: assumptionsOf(name),
 		Statements: statementsOf(name),
 	}}
 }
@@ -50,18 +58,6 @@ func numberedBy(name, doc string, hints []string, d document) builtin {
 	}
 	base := order.Oracle{Name: name, Text: name, Hints: hints, Assumptions: assumptionsOf(name)}
 	return builtin{Info{name, doc, hints}, d.oracle(base)}
-}
-
-// steps adds one after the other.
-func steps(adds ...func(*history.View, *order.Rules) error) func(*history.View, *order.Rules) error {
-	return func(v *history.View, r *order.Rules) error {
-		for _, add := range adds {
-			if err := add(v, r); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
 }
 
 // Builtin returns the built-in oracles, sorted by name.

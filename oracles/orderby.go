@@ -403,11 +403,14 @@ func (o *orderBy) names() string {
 	if o.read == nil {
 		return join(o.write) + " (writes)"
 	}
-	if (len(o.write) > 1 || len(o.read) > 1) && join(o.write) != join(o.read) {
+	if join(o.write) == join(o.read) {
+		return join(o.write)
+	}
+	if len(o.write) > 1 || len(o.read) > 1 {
 		list := func(parts []part) string { return strings.Join(partNames(parts), ", ") }
 		return "a hint (writes need " + list(o.write) + "; reads need " + list(o.read) + ")"
 	}
-	return either(join(o.write), join(o.read))
+	return join(o.write) + " (writes) or " + join(o.read) + " (reads)"
 }
 
 // why says why operation a comes before operation b. It names the hints that are equal, and then the first that

@@ -22,7 +22,7 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 		return v, nil
 	}
 	names := slices.DeleteFunc(d.sortedHints(), func(name string) bool { return v.Hints[name] == nil })
-	if !slices.ContainsFunc(names, func(name string) bool { return firstPrinted(v.Hints[name]) >= 0 }) {
+	if !slices.ContainsFunc(names, func(name string) bool { return hasPrinted(v, v.Hints[name]) }) {
 		return v, nil
 	}
 	var texts []string // of one hint after the other; "" if it is missing
@@ -57,17 +57,13 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 	return &copied, ranked
 }
 
-// firstPrinted returns the first operation whose hint in c may be a position, but is no integer of 64 bits, or -1.
-func firstPrinted(c *history.Column) int32 {
-	for op := range int32(c.Len()) {
-		if _, isInt := c.Int(op); isInt {
-			continue
-		}
-		if _, isList := c.List(op); !isList && printedText(c, op) != "" {
-			return op
-		}
-	}
-	return -1
+// hasPrinted reports whether some hint in c may be a position, but is no integer of 64 bits.
+func hasPrinted(v *history.View, c *history.Column) bool {
+	return slices.ContainsFunc(v.Positions(), func(op int32) bool {
+		_, isInt := c.Int(op)
+		_, isList := c.List(op)
+		return !isInt && !isList && printedText(c, op) != ""
+	})
 }
 
 var hexNotation = notation.Parse("hex")

@@ -33,12 +33,15 @@ func atMost(v *history.View, out, in side) *order.Clock { return ranked(v, out, 
 // small; equal ones precede where equal is 1.
 func ranked(v *history.View, out, in side, equal int64) *order.Clock {
 	c := &order.Clock{Out: make([]int64, v.N), In: make([]int64, v.N)}
-	if !fill(c, out, in, equal) {
-		rank := ranks(v.N, rule.Compare{Out: out, In: in})
-		of := func(s side) side {
-			return func(i int32) (int64, bool) { n, ok := s(i); return rank(n), ok }
+	rank := ranks(v.N, rule.Compare{Out: out, In: in})
+	for i := range int32(v.N) {
+		c.Out[i], c.In[i] = order.OutNever, order.InNever
+		if n, ok := out(i); ok {
+			c.Out[i] = 2 * rank(n)
 		}
-		fill(c, of(out), of(in), equal)
+		if n, ok := in(i); ok {
+			c.In[i] = 2*rank(n) + equal
+		}
 	}
 	c.Reason = func(a, b int32) string {
 		x, _ := out(a)
@@ -46,21 +49,6 @@ func ranked(v *history.View, out, in side, equal int64) *order.Clock {
 		return fmt.Sprintf("%d %s %d", x, [...]string{"<", "<="}[equal], y)
 	}
 	return c
-}
-
-// fill puts the numbers into a clock, unless one is too great.
-func fill(c *order.Clock, out, in side, equal int64) bool {
-	least, most := int64(0), int64(0)
-	for i := range int32(len(c.Out)) {
-		c.Out[i], c.In[i] = order.OutNever, order.InNever
-		if n, ok := out(i); ok {
-			c.Out[i], least, most = 2*n, min(least, n), max(most, n)
-		}
-		if n, ok := in(i); ok {
-			c.In[i], least, most = 2*n+equal, min(least, n), max(most, n)
-		}
-	}
-	return least >= -great && most <= great
 }
 
 // numbered groups operations by some numbers; one that lacks any stands alone, in group -1.

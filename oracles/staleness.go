@@ -60,39 +60,31 @@ func (s *staleness) apply(v *history.View, in scope, r *order.Rules) error {
 
 // latest raises the last write of each read by those that precede it on a clock.
 func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
-	type row struct {
-		writes []int32 // by Out
-		best   []int32 // of the writes so far, the one of the greatest entry
-	}
 	entry := func(i int32) int64 { n, _ := v.Hints[s.write].Int(i); return n }
-	rows := map[int32]*row{}
+	writesOf := map[int32][]int32{} // by group, sorted by Out
 	for i := range int32(v.N) {
-		if _, ok := v.Hints[s.write].Int(i); !ok || !v.MakesVersion(i) || v.Info[i] || c.GroupOf(i) < 0 {
-			continue
+		if _, ok := v.Hints[s.write].Int(i); ok && v.MakesVersion(i) && !v.Info[i] && c.GroupOf(i) >= 0 {
+			writesOf[c.GroupOf(i)] = append(writesOf[c.GroupOf(i)], i)
 		}
-		if rows[c.GroupOf(i)] == nil {
-			rows[c.GroupOf(i)] = &row{}
-		}
-		at := rows[c.GroupOf(i)]
-		at.writes = append(at.writes, i)
 	}
-	for _, at := range rows {
-		order.SortBy(at.writes, c.Out)
-		for k, w := range at.writes {
-			if k > 0 && entry(at.best[k-1]) >= entry(w) {
-				w = at.best[k-1]
+	best := make([]int32, v.N) // of the writes of a group up to this one, the one of the greatest entry
+	for _, writes := range writesOf {
+		order.SortBy(writes, c.Out)
+		for k, w := range writes {
+			best[w] = w
+			if k > 0 && entry(best[writes[k-1]]) >= entry(w) {
+				best[w] = best[writes[k-1]]
 			}
-			at.best = append(at.best, w)
 		}
 	}
 	for i := range int32(v.N) {
-		at := rows[c.GroupOf(i)]
-		if !v.Read[i] || v.Info[i] || at == nil {
+		if !v.Read[i] || v.Info[i] {
 			continue
 		}
-		k := sort.Search(len(at.writes), func(k int) bool { return c.Out[at.writes[k]] >= c.In[i] })
-		if k > 0 && (last[i] < 0 || entry(at.best[k-1]) > entry(last[i])) {
-			last[i] = at.best[k-1]
+		writes := writesOf[c.GroupOf(i)]
+		k := sort.Search(len(writes), func(k int) bool { return c.Out[writes[k]] >= c.In[i] })
+		if k > 0 && (last[i] < 0 || entry(best[writes[k-1]]) > entry(last[i])) {
+			last[i] = best[writes[k-1]]
 		}
 	}
 }

@@ -99,13 +99,8 @@ func (d *document) hinted(recorded *history.View) order.Filter {
 		return func(i int32) bool { return domain(i, i) == rule.True }
 	}
 	// readsFrom and staleness each name one hint for writes and one for reads.
-	var writeHas, readHas order.Filter
-	if f := d.readsFrom; f != nil {
-		writeHas = hasInt(v, f.write)
-		readHas = hasInt(v, f.read)
-	} else {
-		writeHas = hasInt(v, d.staleness.write)
-		readHas = hasInt(v, d.staleness.read)
-	}
+	statement := d.statementsOfFacts()[0]
+	writeHas := hasInt(v, statement.WriteHints[0])
+	readHas := hasInt(v, statement.ReadHints[0])
 	return func(i int32) bool { return v.Read[i] && readHas(i) || !v.Read[i] && writeHas(i) }
 }

@@ -7,6 +7,7 @@ package rule
 // It also finds the cases that never apply to a history, as a misspelled name of an operation makes them.
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -125,10 +126,7 @@ func (b *Bound) Unmet() (reasons []string, whole bool) {
 	}
 	whole = true
 	for _, c := range b.allCases() {
-		reason := b.withRule(c).unmetAs(sideA)
-		if reason == "" {
-			reason = b.withRule(c).unmetAs(sideB)
-		}
+		reason := cmp.Or(b.withRule(c).unmetAs(sideA), b.withRule(c).unmetAs(sideB))
 		if reason == "" {
 			whole = false
 		} else if !slices.Contains(reasons, reason) {
@@ -142,16 +140,12 @@ func (b *Bound) Unmet() (reasons []string, whole bool) {
 func (b *Bound) unmetAs(of side) string {
 	var tests []func(op int32) bool
 	var asked []string
+	passesAll := func(op int32) bool { return algo.All(tests, func(passes func(int32) bool) bool { return passes(op) }) }
 	// isUnmet adds a test, and reports whether no operation passes all tests so far.
 	isUnmet := func(text string, test func(op int32) bool) bool {
 		tests = append(tests, test)
 		asked = append(asked, text)
-		for op := range int32(b.view.N) {
-			if !slices.ContainsFunc(tests, func(passes func(int32) bool) bool { return !passes(op) }) {
-				return false
-			}
-		}
-		return true
+		return !slices.ContainsFunc(b.view.Positions(), passesAll)
 	}
 	var needed []*operand
 	for _, c := range conjuncts(b.root, nil) {

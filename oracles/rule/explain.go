@@ -99,7 +99,7 @@ func (b *Bound) text(o *operand, x, y int32) string {
 	if o.konst && o.name != "" {
 		return o.name
 	}
-	if o.typ == Position || b.notations[o.name] != nil && o.plain() {
+	if o.typ == Position || o.typ == Object || b.notations[o.name] != nil && o.plain() {
 		if s, ok := pick(o, o.column(b.view).Text)(x, y); ok {
 			return s
 		}
@@ -114,10 +114,6 @@ func (b *Bound) text(o *operand, x, y int32) string {
 		return fmt.Sprintf("%s %s %s", inner(o.l), o.op, inner(o.r))
 	}
 	switch o.typ {
-	case Object:
-		if s, ok := pick(o, b.view.Hints[o.name].Text)(x, y); ok {
-			return s
-		}
 	case Int:
 		if n, ok := o.ints(b.view)(x, y); ok {
 			return strconv.FormatInt(n, 10)

@@ -16,8 +16,9 @@ import (
 	"html/template"
 	"io"
 	"math"
-	"slices"
 	"strings"
+
+	"pinyon/internal/algo"
 )
 
 // pageTemplate is the html/template of the report.
@@ -180,10 +181,8 @@ const minChartRows = 3
 
 // charts returns a chart for each series that has enough rows.
 func (t Table) charts(a axis) (charts []chart) {
-	for _, first := range t.Rows {
-		rows := slices.DeleteFunc(slices.Clone(t.Rows), func(r Row) bool { return r.Series != first.Series })
-		// Make each chart only once, at the first row of its series.
-		if first.Series != "" && len(rows) >= minChartRows && rows[0].Name == first.Name {
+	for _, rows := range algo.GroupBy(t.Rows, func(r Row) string { return r.Series }) {
+		if rows[0].Series != "" && len(rows) >= minChartRows {
 			charts = append(charts, a.chart(rows))
 		}
 	}

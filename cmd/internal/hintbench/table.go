@@ -189,11 +189,9 @@ func (t Table) Text() string {
 		b.WriteString(strings.TrimRight(text, " ") + "\n")
 	}
 	for _, paragraph := range [][]string{t.Legend(), t.Summary()} {
-		for i, sentence := range paragraph {
-			if i == 0 {
-				b.WriteString("\n")
-			}
-			b.WriteString(wrap(history.Readable(sentence)) + "\n")
+		b.WriteString("\n")
+		for _, sentence := range paragraph {
+			b.WriteString(strings.Join(cli.Wrap(history.Readable(sentence), 100), "\n") + "\n")
 		}
 	}
 	for _, command := range t.Rechecks() { // not wrapped, so that it can be pasted
@@ -240,6 +238,3 @@ func (t Table) checkerHeading(widths []int) string {
 	}
 	return line
 }
-
-// wrap breaks a sentence into lines.
-func wrap(text string) string { return strings.Join(cli.Wrap(text, 100), "\n") }
