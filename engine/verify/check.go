@@ -264,6 +264,9 @@ func (c *checker) parts() (Result, error) {
 	if c.file.Verdict != all.String() {
 		return refuse("the subhistories give the verdict %v, but the proof says %s", all, c.file.Verdict), nil
 	}
+	if all == spec.Consistent && c.contradicted(c.subject.View.Positions()) {
+		return refuse("the hints of different keys contradict each other, so no order is possible"), nil
+	}
 	if open.Answer == Accepted && all == spec.Consistent && c.file.Split {
 		open = c.join()
 	}
