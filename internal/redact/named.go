@@ -29,8 +29,8 @@ var (
 	// secretField matches a secret in a notation that says where it ends. The group that takes part is the secret.
 	secretField = lazyregexp.New(`(?i)` + strings.Join([]string{
 		`"` + secretName + `\\?" *: *` + fieldValue,                          // JSON
-		`[:/]` + secretName + ` +` + fieldValue,                              // EDN
-		`(?:^|[\s{\[])` + secretName + `:([^\s}]+)`,                          // a struct or a map, as Go prints it
+		`:(?:[\w.-]+/)?` + secretName + ` +` + fieldValue,                    // EDN
+		`(?:^|[\s{\[])` + secretName + `:([^\s"'}][^\s}]*)`,                  // a struct or a map, as Go prints it
 		`\bauthorization[\\"']*(?::| *=>) *[\\"'\[]*\w+ [\\"']*([^\s"'\\]+)`, // an HTTP header
 		`:(\S+)@(?:tcp|unix)\(`,                                              // an address for Go's MySQL driver
 	}, "|"))
@@ -53,7 +53,7 @@ var (
 	// endsAsInShell matches a name that is joined to its value as in a shell: "--pw ", "pw=", "-u ann:" or "-p".
 	endsAsInShell = lazyregexp.New(`[\w =:]$`)
 	// onlyPunctuation matches a word such as the dash before an item of a list.
-	onlyPunctuation = lazyregexp.New(`^[^\w*]+(?:\s|$)`)
+	onlyPunctuation = lazyregexp.New(`^[^\w*"']+(?:\s|$)`)
 	// firstWord matches a text up to the end of its first word, which is the group. Python marks bytes with b'.
 	firstWord = lazyregexp.New(`^(?:\\[nt]|b'|[\s"',\\])*((?:\\[^nt"']|[^\s"',\\])*)`)
 	// namedHints has a part of each match of secretField, secretStarts and clientFamilies, in lower case.

@@ -122,6 +122,7 @@ func TestFieldsOfOtherLanguagesLoseTheirSecrets(t *testing.T) {
 		`{\'password\': \'X\'}`, `{"password": "X...`, `{:password "X...`, `{"Authorization":"Bearer X"}`,
 		`map[Authorization:[Bearer X]]`, `Authorization: Bearer "X"`, `curl -su ann:X`, `curl -uann:X`,
 		`a --password 'a'"'"' X' b`, `redis-cli -a -X ping`, `mysql_secure_installation -pX`, `cqlsh5 -p X`,
+		`{User:"a", Password:"a X"}`,
 		`a --token=` + strings.Repeat("a", 1000) + "X b",
 	} {
 		if got := Recorded(strings.Replace(text, "X", "Zq8vT3mK", 1)); strings.Contains(got, "Zq8v") {
@@ -150,6 +151,8 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
 		"psql --password -h db",
+		`a --password '' --host db password="" host=db`,
+		`GET /auth "HTTP/1.1" 200`,
 		"sh -c 'psql --no-password; echo' x",
 		`sh -c 'a --password "$PW"|tee x'`,
 		`sh -c "a --password \"$PW\" -v"`,
