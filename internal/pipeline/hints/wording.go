@@ -35,6 +35,8 @@ func (g *OracleGuess) Notice(hints history.Columns) string {
 			g.Candidates[0].Oracle)
 	case len(g.Candidates) > 0:
 		return g.Candidates[0].unconfirmedNotice(hints)
+	case hints["index"] != nil && hints["applied"] != nil:
+		return "oracle applied-index fits the hint names, but cannot use their values; to see why, pass --oracle applied-index"
 	case names != "":
 		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
 			"name one with --oracle (pinyon oracles --suggest FILE can propose one), "+
