@@ -7,11 +7,12 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/spec"
 	"pinyon/internal/taxonomy"
 )
 
-// AgainstOwnHint revises the story of a read that only its hint shows to be stale, if its value does not fit that hint.
+// AgainstOwnHint revises the story of a read that its hint shows to be stale, if its value does not fit that hint.
 // The read may have returned the newest value, so the lag of the hint would be a false explanation.
 func AgainstOwnHint(s *story.Story) *story.Story {
 	e, x := s.Explorer.Fork(), s.Culprit
@@ -42,6 +43,10 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 	s.Links = []story.Link{story.HardLink(e.Scope, x, later)}
 	s.SayHidden(s.Links)
 	s.Conclusion = fmt.Sprintf("But the writes up to that hint cannot lead to %s. "+
-		"So the hint does not show what the read saw, or whether it was stale.", s.Ref(x))
+		"So the hint does not show how old a state the read saw.", s.Ref(x))
+	if e.Run(subset.Of(e.Subject, withWrites(e, x), nil), nil /* no oracles */).Kind == spec.Violation {
+		s.Detail = "and the value alone breaks the bound too"
+		s.Advice = append(s.Advice, "To see that stale read, pass --oracle none.")
+	}
 	return s
 }
