@@ -272,7 +272,8 @@ var singleFamilies = []family{
 	{
 		name: "read-your-writes",
 		doc: "No read returns a write older than its own process's earlier writes to that key. \"Older\" " +
-			"refers to one order of all writes, in which the last writer wins. That order may swap two writes of " +
+			"refers to one order of all writes, in which the last writer wins. That order ignores real time, so " +
+			"check ordered-sequential if one leader orders the writes. It may even swap two writes of " +
 			"the same process. No read sees a write that its own process makes later.",
 		source:   "Terry et al., \"Session Guarantees for Weakly Consistent Replicated Data\", PDIS 1994, for a convergent store",
 		whyLocal: "it is checked as a whole, although no constraint crosses keys",

@@ -5,6 +5,7 @@ package strategy
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"pinyon/consistency/internal/levels"
@@ -16,95 +17,120 @@ import (
 	"pinyon/internal/remark"
 )
 
-// A swapFinder returns two writes that were called as first, second, but stand in the reverse order in linearization.
-// ok is false if there are none.
-type swapFinder func(linearization []int32) (first, second int32, ok bool)
-
 // noteSwappedWrites adds a notice to a pass that needs two writes to take effect in reverse order.
 func (c *checker) noteSwappedWrites(v *spec.Verdict) {
 	if v.Kind != spec.Consistent || c.opts.Mute {
 		return
 	}
-	s := c.subject
-	if name := c.level.WithMonotonicWrites(); name != "" {
-		stricter, _ := levels.LookupLevel(name)
-		if first, second, ok := c.neededSwap(v, c.findSwappedWrites, stricter, nil); ok {
-			process := s.View.ProcessName[s.View.Process[first]]
-			remark.StrongerLevelFails.Note(v, fmt.Sprintf("the history passes only if a client's own writes are swapped, "+
-				"such as %s and %s of process %s; --level %s keeps them in order, and finds a violation",
-				s.Where(first), s.Where(second), process, name))
-			return
-		}
+	// Depending on the level, the pass has an order of the writes (Arbitration) or of all operations (Witness).
+	var found []int32
+	for _, p := range v.Parts {
+		found = append(append(found, p.Arbitration...), p.Witness...)
 	}
-	c.noteWritesAgainstTime(v)
+	if text := c.ownWritesNotice(v, found); text != "" {
+		remark.StrongerLevelFails.Note(v, text)
+	} else {
+		remark.WritesAgainstTime.Note(v, c.realTimeNotice(v, found))
+	}
 }
 
-// noteWritesAgainstTime adds the notice about two writes that did not overlap.
-func (c *checker) noteWritesAgainstTime(v *spec.Verdict) {
+// ownWritesNotice returns the notice about two writes of one client, or "". found is the order of the pass v.
+func (c *checker) ownWritesNotice(v *spec.Verdict, found []int32) string {
+	name := c.level.WithMonotonicWrites()
+	if name == "" {
+		return ""
+	}
+	if _, _, ok := c.findSwappedWrites(found); !ok {
+		return ""
+	}
+	stricter, _ := levels.LookupLevel(name)
+	proving, fails := c.failsStricter(v, found, stricter)
+	if !fails {
+		return ""
+	}
+	example := ""
+	if first, second, ok := c.findSwappedWrites(proving); ok {
+		s := c.subject
+		process := s.View.ProcessName[s.View.Process[first]]
+		example = fmt.Sprintf(", such as %s and %s of process %s", s.Where(first), s.Where(second), process)
+	}
+	return fmt.Sprintf("the history passes only if a client's own writes are swapped%s; "+
+		"--level %s keeps them in order, and finds a violation", example, name)
+}
+
+// realTimeNotice is ownWritesNotice for two writes that did not overlap.
+func (c *checker) realTimeNotice(v *spec.Verdict, found []int32) string {
 	s, level := c.subject, c.level
 	// Only then is it certain that ordered-sequential fails, which is sequential with the writes in real time.
 	if !levels.Implies("sequential", level.Name) || s.View.NoRealTime() || s.Transactional {
-		return
+		return ""
 	}
 	if !level.TakesOracles() && levels.Implies(level.Name, "session") { // as causal-convergence does
 		level, _ = levels.LookupLevel("session")
 	}
-	if first, second, ok := c.neededSwap(v, c.findWritesAgainstTime, level, []order.Oracle{writesInTime}); ok {
-		remark.WritesAgainstTime.Note(v, fmt.Sprintf("the history passes only if writes take effect against real time, "+
-			"as if %s came after %s, which began %s after it had returned. This level allows that. "+
-			"If one leader orders the writes, check --level ordered-sequential, which finds a violation",
-			s.Where(first), s.Where(second),
-			phrase.Duration(max(0, s.View.Clock().Gap(int(first), int(second))))))
+	first, second, ok := c.findWritesAgainstTime(found)
+	if !ok {
+		return ""
 	}
+	proving, fails := c.failsStricter(v, found, level, inRealTime())
+	if !fails {
+		return ""
+	}
+	if a, b, isProving := c.findWritesAgainstTime(proving); isProving {
+		first, second = a, b
+	} else { // a search names no writes, and this pair may have been swapped for no reason
+		_, ok = c.failsStricter(v, found, level, inRealTime(s.View.Ops[first], s.View.Ops[second]))
+	}
+	example := ""
+	if ok {
+		named := func(x int32) string { return fmt.Sprintf("%q at %s", phrase.Clip(s.ShownText(x), 40), s.Where(x)) }
+		example = fmt.Sprintf(", as if %s came after %s, which began %s after it had returned",
+			named(first), named(second), phrase.Duration(max(0, s.View.Clock().Gap(int(first), int(second)))))
+	}
+	return "the history passes only if writes take effect against real time" + example + ". This level allows that. " +
+		"If one leader orders the writes, check --level ordered-sequential, which finds a violation"
 }
 
-// neededSwap returns two writes that the pass v has swapped, if a brief check that forbids such swaps finds a violation.
-// That check has the level stricter, and more oracles.
-func (c *checker) neededSwap(
-	v *spec.Verdict, find swapFinder, stricter levels.Level, more []order.Oracle,
-) (first, second int32, ok bool) {
-	// Depending on the level, the pass has an order of the writes (Arbitration) or of all operations (Witness).
-	var found []int32
+// failsStricter reports whether a brief check at another level, or with more oracles, finds a violation where v is a
+// pass. It returns the operations of found that prove this.
+func (c *checker) failsStricter(
+	v *spec.Verdict, found []int32, level levels.Level, more ...order.Oracle,
+) (proving []int32, fails bool) {
+	// The check shares the deadline of this one, and gets a few times the work that this one took.
 	o := c.opts
-	o.MaxStates = 200 // and a few times the work that this check took
-	for _, p := range v.Parts {
-		found = append(append(found, p.Arbitration...), p.Witness...)
-		o.MaxStates += 4*p.States + 20*int64(len(p.Witness))
-	}
-	if first, second, ok = find(found); !ok {
-		return 0, 0, false
-	}
-	o.Timeout = -1 // it shares the deadline of this check
+	o.Timeout = -1 // no limit of its own
 	o.Progress = nil
 	o.Mute = true
 	o.Oracles = slices.Concat(o.Oracles, more)
-	strict, err := CheckSubject(c.budget.Context(), c.subject, stricter, o)
-	if err != nil || strict.Kind != spec.Violation {
-		return 0, 0, false
+	o.MaxStates = 200
+	for _, p := range v.Parts {
+		o.MaxStates += 4*p.States + 20*int64(len(p.Witness))
 	}
-	// The best example is among the operations that prove the violation.
-	var proving []int32
-	for _, p := range strict.Parts {
+	stricter, err := CheckSubject(c.budget.Context(), c.subject, level, o)
+	if err != nil || stricter.Kind != spec.Violation {
+		return nil, false
+	}
+	isProving := map[int32]bool{}
+	for _, p := range stricter.Parts {
 		if p.Proof != nil {
-			proving = append(proving, p.Proof.Ops...)
+			maps.Copy(isProving, algo.Set(p.Proof.Ops))
 		}
 	}
-	isProving := algo.Set(proving)
-	if a, b, isAmong := find(algo.Filter(found, func(x int32) bool { return isProving[x] })); isAmong {
-		return a, b, true
-	}
-	return first, second, true
+	return algo.Filter(found, func(x int32) bool { return isProving[x] }), true
 }
 
-// writesInTime orders the writes of each key by real time.
-var writesInTime = order.Oracle{Name: "real time", Order: func(v *history.View, r *order.Rules) error {
-	isWrite := func(x int32) bool { return !v.Read[x] }
-	r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isWrite, To: isWrite, PerKey: true})...)
-	return nil
-}}
+// inRealTime returns an oracle that orders the writes of each key by real time. If indexes into the history are given,
+// it orders only those writes.
+func inRealTime(only ...int32) order.Oracle {
+	return order.Oracle{Name: "real time", Order: func(v *history.View, r *order.Rules) error {
+		isOrdered := func(x int32) bool { return !v.Read[x] && (only == nil || slices.Contains(only, v.Ops[x])) }
+		r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isOrdered, To: isOrdered, PerKey: true})...)
+		return nil
+	}}
+}
 
-// findWritesAgainstTime is the swapFinder for two writes of one key, of which first returned before second was called.
-// It returns the pair that is farthest apart, which is the least likely to be swapped for no reason.
+// findWritesAgainstTime is findSwappedWrites for two writes of one key, of which first returned before second was
+// called. It returns the pair that is farthest apart, which is the least likely to be swapped for no reason.
 func (c *checker) findWritesAgainstTime(linearization []int32) (first, second int32, ok bool) {
 	v := c.subject.View
 	clock := v.Clock()
@@ -122,7 +148,8 @@ func (c *checker) findWritesAgainstTime(linearization []int32) (first, second in
 	return first, second, ok
 }
 
-// findSwappedWrites is the swapFinder for two writes of one process.
+// findSwappedWrites returns two writes of one process that were called as first, second, but stand in the reverse
+// order in linearization. ok is false if there are none.
 func (c *checker) findSwappedWrites(linearization []int32) (first, second int32, ok bool) {
 	v := c.subject.View
 	rank := order.SessionRank(v) // by operation: its index among those of its process
