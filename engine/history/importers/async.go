@@ -175,8 +175,7 @@ var stripSeparators = strings.NewReplacer("-", "", "_", "")
 
 // id returns the extra field or hint that names a request, such as id, op-id or msg_id.
 func (ev *event) id() history.Value {
-	// Without hints, look in own.extra, the fields that the format does not define. It exists only if the embedded
-	// pointer saidFields is set.
+	// Without hints, look among the fields that the format does not define.
 	fields := ev.seldom().hints
 	if fields == nil && ev.own != nil && ev.own.saidFields != nil {
 		fields = ev.own.extra
@@ -204,10 +203,9 @@ func fillsInNulls(call, done history.Value) bool {
 // separated returns the events in the order of start, with each concurrent call and its completion moved to a
 // process that has no other call in flight.
 func (l *asyncLog) separated() (list eventList) {
-	order := make([]int32, l.n)
+	order := algo.Identity(int(l.n))
 	namesInFile := map[history.Value]bool{}
 	for i := range l.n {
-		order[i] = i
 		namesInFile[l.at(i).process] = true
 	}
 	algo.Sort32StableFunc(order, func(a, b int32) int { return cmp.Compare(l.start[a], l.start[b]) })

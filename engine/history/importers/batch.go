@@ -57,7 +57,6 @@ func (b *builder) consume(scan func(emit func(*event) error) error, size int32) 
 	err := scan(func(ev *event) error {
 		if b.events.n == size {
 			b.partial = true
-			// Pair the events so far into operations.
 			if err := b.batch(); err != nil {
 				return err
 			}
@@ -76,13 +75,10 @@ func (b *builder) consume(scan func(emit func(*event) error) error, size int32) 
 	return b.finish()
 }
 
-// carryOpenCalls empties the batch, and saves the calls that are still in flight in b.carried. b.base is the
-// position in the file of the batch's first event.
+// carryOpenCalls empties the batch, and saves the calls that are still in flight in b.carried.
 func (b *builder) carryOpenCalls() {
 	for i := range b.events.n {
 		ev := b.events.at(i)
-		// c.open is the client's operation in flight, or -1, and c.call is the position of the event that invoked
-		// it.
 		if c := b.clients.get(ev.process); c != nil && c.open >= 0 && c.call == b.base+i {
 			// Copy the strings. The call may never return, and must not keep its part of the file's text in
 			// memory.

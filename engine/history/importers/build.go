@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // builder pairs events into operations, in the order of the lines:
@@ -414,17 +415,12 @@ func (b *builder) nameAll() {
 	if b.names != nil {
 		return
 	}
-	b.names = map[history.Value]bool{}
-	for _, process := range b.known {
-		b.names[process] = true
-	}
+	b.names = algo.Set(b.known)
 	if b.events == nil {
 		return
 	}
 	maps.Copy(b.names, b.bystanders)
-	for _, process := range b.h.Processes {
-		b.names[process] = true
-	}
+	maps.Copy(b.names, algo.Set(b.h.Processes))
 	for i := range b.events.n {
 		b.names[b.events.at(i).process] = true
 	}

@@ -50,7 +50,6 @@ func (b *builder) onRegister(ev *event) (reads, updates bool) {
 	if strings.Contains(strings.ToLower(ev.process.Label()), "nemesis") {
 		return false, false
 	}
-	// Apply the user's renaming of operations, if any.
 	kind := b.src.resolve(cmp.Or(b.src.renamed(b.src.ops, ev.f), ev.f)).kind
 	return kind == opname.Read, kind == opname.Write || kind == opname.Cas
 }
@@ -70,7 +69,6 @@ func callOf(done *event, read bool) event {
 		time:    done.time,
 		hasTime: done.hasTime,
 	}
-	// The key and noIn, which says that the call has no input, are among the uncommon fields of an event.
 	if key := done.key(); key != history.Absent || read {
 		own := call.exact()
 		own.key = key

@@ -58,8 +58,7 @@ type dbcopTransaction struct {
 	steps     []rowStep
 }
 
-// dbcopReader parses the file, from the offset at up to end. Of jsonRows, skip passes white space, next does so
-// and returns the next byte (0 at the end) without consuming it, and object reads the fields of one JSON object.
+// dbcopReader parses the file, from the offset at up to end.
 type dbcopReader struct {
 	jsonRows
 	transactions []dbcopTransaction
@@ -86,7 +85,7 @@ func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
 
 func (r *dbcopReader) readJSON() error {
 	if r.next() == '{' {
-		if err := r.enterData(); err != nil {
+		if _, err := r.enter([]string{"data"}); err != nil {
 			return err
 		}
 	}
@@ -95,10 +94,7 @@ func (r *dbcopReader) readJSON() error {
 		session++
 		return r.list("transactions", func() error { return r.transaction(session - 1) })
 	})
-	if err != nil {
-		return err
-	}
-	return r.expectEnd()
+	return cmp.Or(err, r.expectEnd())
 }
 
 // readText reads the text form.
@@ -148,56 +144,6 @@ func dbcopStepOfText(event string) (step rowStep, ok bool) {
 	}
 	value, _, ok := plumeField(version+" ", ' ')
 	return dbcopStep(isWrite, key, value), ok && variable != ""
-}
-
-func (r *dbcopReader) expectEnd() error {
-	if r.next() != 0 {
-		return r.src.errorAt(r.at, "unexpected text after the end of the history")
-	}
-	return nil
-}
-
-// enterData narrows the reader to the field "data" of the object that describes the run.
-func (r *dbcopReader) enterData() error {
-	fields, err := r.object()
-	if err == nil {
-		err = r.expectEnd()
-	}
-	if err != nil {
-		return err
-	}
-	for _, field := range fields {
-		if field.key == "data" {
-			// field.src is the value of the field as it was written.
-			r.at = field.at + strings.Index(r.src.text[field.at:], field.src)
-			r.end = r.at + len(field.src)
-			return nil
-		}
-	}
-	return r.src.errorOn(1, `the object has no field "data" with the sessions`)
-}
-
-// list calls element, which must consume one element, for each element of the JSON array at the current offset. of
-// names the elements in error messages.
-func (r *dbcopReader) list(of string, element func() error) error {
-	if r.next() != '[' {
-		return r.src.errorAt(r.at, "expected a list of %s", of)
-	}
-	r.at++
-	for first := true; r.next() != ']'; first = false {
-		if !first {
-			if r.next() != ',' {
-				return r.src.errorAt(r.at, "expected ',' or ']' in the list of %s", of)
-			}
-			r.at++
-			r.skip()
-		}
-		if err := element(); err != nil {
-			return err
-		}
-	}
-	r.at++
-	return nil
 }
 
 // transaction reads one transaction of the given session. Events that are marked as unsuccessful are dropped.

@@ -57,7 +57,5 @@ package importers
 //     to their new ones.
 //   - tableReader, always named r: reads the rows. r.m is the mapping, r.rep the report, and r.x the intervals, with
 //     one operation for each row. r.get(row, name) returns the cell that the mapping assigns to a name, and
-//     r.fail(cell, name, ...) makes an error about a cell, where name is the mapping's name for its column. r.model is
-//     the name of the model that the user chose, or "". r.versionAt["in"] and ["out"] say which of two input or output
-//     columns is named for a version: 0, 1, or -1 for neither. r.txns is nil unless the table is a log of statements.
-//     readMapped reads a whole table.
+//     r.fail(cell, name, ...) makes an error about a cell, where name is the mapping's name for its column.
+//     r.txns is nil unless the table is a log of statements. readMapped reads a whole table.

@@ -52,7 +52,7 @@ func ednLines(h *history.Records) []ednLine {
 		if a.at != b.at { // cmp.Or would work out all of its arguments
 			return cmp.Compare(a.at, b.at)
 		}
-		return cmp.Or(cmp.Compare(a.level, b.level), eventRank(a)-eventRank(b), cmp.Compare(id(a), id(b)))
+		return cmp.Or(cmp.Compare(a.level, b.level), algo.OneIf(a.isDone)-algo.OneIf(b.isDone), cmp.Compare(id(a), id(b)))
 	})
 	algo.SortStableFunc(open, func(a, b ednLine) int {
 		return cmp.Or(cmp.Compare(h.Ops[a.index].Invoke, h.Ops[b.index].Invoke), cmp.Compare(id(a), id(b)))
@@ -62,12 +62,8 @@ func ednLines(h *history.Records) []ednLine {
 
 // setLevels numbers the events of each process that share a time.
 func setLevels(h *history.Records, events []ednLine) {
-	byProcess := map[int][]int32{} // each list is nearly always sorted already
-	for k, e := range events {
-		process := h.Ops[e.index].Process
-		byProcess[process] = append(byProcess[process], int32(k))
-	}
-	for _, order := range byProcess {
+	processOf := func(k int32) int { return h.Ops[events[k].index].Process }
+	for _, order := range algo.GroupBy(algo.Identity(len(events)), processOf) { // each is nearly always sorted already
 		algo.Sort32StableFunc(order, func(a, b int32) int {
 			p, q := &h.Ops[events[a].index], &h.Ops[events[b].index]
 			// Stable: by the index of the operation, and its call before its return.
@@ -79,14 +75,6 @@ func setLevels(h *history.Records, events []ednLine) {
 			}
 		}
 	}
-}
-
-// eventRank is 0 for a call and 1 for a completion.
-func eventRank(l ednLine) int {
-	if l.isDone {
-		return 1
-	}
-	return 0
 }
 
 // withNotes puts the notes between the events.

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -156,10 +157,8 @@ func (own *ownFields) input(byRule history.Literal) history.Literal {
 		return byRule
 	case own.noIn:
 		return ""
-	case own.in != history.Absent:
-		return own.in.Literal()
 	}
-	return byRule
+	return cmp.Or(own.in.Literal(), byRule)
 }
 
 // output is the output that a completion names itself; else what the rules say.
@@ -169,10 +168,8 @@ func (own *ownFields) output(byRule history.Literal) history.Literal {
 		return byRule
 	case own.noOut:
 		return ""
-	case own.out != history.Absent:
-		return own.out.Literal()
 	}
-	return byRule
+	return cmp.Or(own.out.Literal(), byRule)
 }
 
 // hintPairs reads [[name value] ...].

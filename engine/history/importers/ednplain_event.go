@@ -5,8 +5,7 @@ package importers
 //	{:type :ok, :f :read, :value 3, :process 0, :time 1200, :index 7}
 //
 // The reader in jepsen.go tries it on each event. If it gives up, the general parser reads the event and reports
-// any error. "Plain" values are the simple ones that the functions of ednplain.go can parse. Of those, plainKeyword
-// and plainLiteral return "" if they give up, and plainInt returns false. :index is Jepsen's number for the event.
+// any error. "Plain" values are those that ednplain.go can parse. :index is Jepsen's number for the event.
 
 import "pinyon/engine/history"
 
@@ -67,7 +66,6 @@ func (r *edn) plainField(ev *event, at int) (field eventField, end int) {
 		ok = true
 	case len(rest) > 7 && rest[:7] == ":type :":
 		name := plainKeyword(s, at+len(":type "))
-		// kinds maps invoke, ok, fail and info to the kinds of event.
 		ev.kind, ok = kinds[name]
 		field = typeField
 		end = at + len(":type :") + len(name)

@@ -100,22 +100,15 @@ func openEtcdPart(path string, o *Options) (*source, error) {
 
 // operation reads one object of operations.json.
 func (r *etcdReader) operation(es []entry, at int) error {
-	get := func(name string) (entry, bool) {
-		for _, e := range es {
-			if strings.EqualFold(e.key, name) {
-				return e, true
-			}
+	var fields []entry
+	for _, name := range [...]string{"ClientId", "Input", "Call", "Output", "Return"} {
+		k := slices.IndexFunc(es, func(e entry) bool { return strings.EqualFold(e.key, name) })
+		if k < 0 {
+			return r.src.errorAt(at, "an operation of an etcd report needs ClientId, Input, Call, Output and Return")
 		}
-		return entry{at: at}, false
+		fields = append(fields, es[k])
 	}
-	client, hasClient := get("ClientId")
-	input, hasInput := get("Input")
-	output, hasOutput := get("Output")
-	call, hasCall := get("Call")
-	ret, hasReturn := get("Return")
-	if !hasClient || !hasInput || !hasOutput || !hasCall || !hasReturn {
-		return r.src.errorAt(at, "an operation of an etcd report needs ClientId, Input, Call, Output and Return")
-	}
+	client, input, call, output, ret := fields[0], fields[1], fields[2], fields[3], fields[4]
 	op := rawOp{}
 	var okCall, okReturn bool
 	op.Invoke, okCall = call.value.Int64()

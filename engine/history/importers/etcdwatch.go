@@ -7,9 +7,7 @@ package importers
 // Every watch becomes a process, with one operation "watch" for the request and one operation "events" for each
 // response. Only responses have times, so the request takes the time of its first response.
 //
-// The helpers are in etcdreport.go: object builds a value from alternating names and values, text and number64
-// supply "" and 0 for omitted fields, and etcdValue decodes a stored value or its hash. A result named why is the
-// text of an error, or "".
+// The helpers are in etcdreport.go. A result named why is the text of an error, or "".
 
 import (
 	"cmp"
@@ -51,7 +49,6 @@ func readEtcdWatches(x *intervals, paths []string, o *Options) error {
 	}
 	for _, r.src = range parts {
 		r.watchCount = 0
-		// objects calls r.watch for each JSON object in the file.
 		if err := r.src.objects(r.watch); err != nil {
 			return err
 		}

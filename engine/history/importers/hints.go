@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/reading"
 )
 
@@ -86,15 +87,10 @@ func resemblesHint(v history.Value) bool {
 	if v.Kind() == history.KindArray {
 		parts, _ = v.Elems()
 	}
-	for _, part := range parts {
-		switch part.Kind() {
-		case history.KindInt, history.KindBigInt, history.KindDecimal, history.KindRatio,
-			history.KindBool, history.KindNull:
-		default:
-			return false
-		}
-	}
-	return true
+	return algo.All(parts, func(part history.Value) bool {
+		return slices.Contains([]history.Kind{history.KindInt, history.KindBigInt, history.KindDecimal,
+			history.KindRatio, history.KindBool, history.KindNull}, part.Kind())
+	})
 }
 
 func setHint(hints []history.Hint, name string, v history.Value) []history.Hint {

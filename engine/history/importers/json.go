@@ -1,12 +1,15 @@
 package importers
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
 )
 
 // jsonRows reads the JSON objects that stand one after another in a text, as
@@ -198,38 +201,60 @@ func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 			return err
 		}
 	}
-	array := r.next() == '['
-	if array {
-		r.at++
-	}
-	for n := int32(0); ; n++ {
-		first := n == 0
-		if err := s.interrupted(n); err != nil {
+	count := int32(0)
+	element := func() error {
+		if err := s.interrupted(count); err != nil {
 			return err
 		}
-		c := r.next()
-		switch {
-		case c == ']' && array:
-			r.at++
-			if r.next() != 0 {
-				return s.errorAt(r.at, "unexpected text after the end of the history")
-			}
-			return nil
-		case c == 0 && !array:
-			return nil
-		case c == ',' && array && !first:
-			r.at++
-			r.skip()
-		case array && !first:
-			return s.errorAt(r.at, "expected ',' or ']' after an operation")
-		}
+		count++
 		start := r.at
 		es, err := r.object()
-		if err == nil {
-			err = visit(es, start)
-		}
 		if err != nil {
 			return err
 		}
+		return visit(es, start)
 	}
+	if r.next() == '[' {
+		return cmp.Or(r.list("operations", element), r.expectEnd())
+	}
+	for err == nil && r.next() != 0 {
+		// In a log that is read as a table, a line of text is a row without cells. One with a brace may be damaged JSON.
+		if s.isTable && r.next() != '{' && !strings.ContainsAny(phrase.FirstLine(s.text[r.at:]), "{}") {
+			err = visit(nil, r.at)
+			r.at += len(phrase.FirstLine(s.text[r.at:]))
+		} else {
+			err = element()
+		}
+	}
+	return err
+}
+
+// list calls element, which must consume one element, for each element of the JSON array at the current offset. of
+// names the elements in error messages.
+func (r *jsonRows) list(of string, element func() error) error {
+	if r.next() != '[' {
+		return r.src.errorAt(r.at, "expected a list of %s", of)
+	}
+	r.at++
+	for first := true; r.next() != ']'; first = false {
+		if !first {
+			if r.next() != ',' {
+				return r.src.errorAt(r.at, "expected ',' or ']' in the list of %s", of)
+			}
+			r.at++
+			r.skip()
+		}
+		if err := element(); err != nil {
+			return err
+		}
+	}
+	r.at++
+	return nil
+}
+
+func (r *jsonRows) expectEnd() error {
+	if r.next() != 0 {
+		return r.src.errorAt(r.at, "unexpected text after the end of the history")
+	}
+	return nil
 }

@@ -14,7 +14,7 @@ var malformedDir = filepath.Join("..", "..", "..", "testdata", "foreign", "malfo
 // malformed pins what is said of each file of the folder; the file's name is
 // the mistake.
 var malformed = map[string]string{
-	"array-without-comma.json":             `3:2: expected ',' or ']' after an operation`,
+	"array-without-comma.json":             `3:2: expected ',' or ']' in the list of operations`,
 	"column-that-is-no-value.txt":          `2: process 0: the value "[1" of write cannot be read: unclosed "["`,
 	"completion-that-lost-its-key.edn":     `4: process 6 completes read with nil: the key 6 of its invocation (line 1) is lost`,
 	"completion-without-invocation.edn":    `3: process 1 completes read (:ok) without having invoked it`,

@@ -26,6 +26,7 @@ Where the rows are:
 
     rows     the list that has them, if the file is one JSON object
     header   names for the columns of a table that has none: a+b+c
+    optional the first of the last columns, which rows omit if they are empty
 
 Columns:
 
@@ -34,7 +35,7 @@ Columns:
              transactions, such as [["r","x",1],["w","y",2]]
     txn      for one row per SQL statement: its transaction; optional if
              sessions have begin or commit rows
-    key      the object; a+b makes a key of the columns a and b
+    key      the object
     in, out  input and output; both may name the same column. a+b makes a list
              of the columns a and b, or a single value if one is empty
     found    a boolean; if false, the output is null
@@ -50,9 +51,10 @@ Columns:
     node     the node that received the request
     hint.x   the hint x
     request  the id by which the store recognizes a retry; rows with the same
-             id are one operation. a+b makes an id of the columns a and b
+             id are one operation
     if       the value that a write expects; where filled, the write is a cas
-    version  the version of the value in a row; if= then names a version
+    version  the version of the value in a row; if= then names a version.
+             versions=hashes says that equal values have equal versions
     if-absent
              where true or *, the write is a put-if-absent
     statement
@@ -72,7 +74,9 @@ Columns:
 
 A column may be a path, such as data.value. In a list or a text, args.0 is the
 first element or word, and url.cas is what follows cas=. rows.*.id is the id of
-each element. A backslash escapes the next character.
+each element. a+b joins columns, as in process=host+thread or invoke=date+time,
+except in type, found, took, prefix and steps. A backslash escapes the next
+character.
 
 Words, with alternatives separated by | and defaults in brackets:
 
@@ -85,7 +89,8 @@ Words, with alternatives separated by | and defaults in brackets:
     missing  a status that says that the key is absent; counts as ok [none]
     ok.x     ok for the operation x alone; likewise the five names after it.
              Here Timeout* stands for every status that starts with Timeout
-    skip     operations that are left out, such as skip=ping [none]
+    skip     operations that are left out, such as skip=ping [none]; skip= means
+             the rows that name no operation
     unused   columns that a proposal need not explain [none]; with unused.x,
              only in the rows of the operation x
     pending  return times that mean "never", such as pending=-1 [none]
@@ -120,7 +125,7 @@ type Mapping struct {
 	pending []string            // see MappingText
 	unused  []column            // see MappingText
 	request []column            // also in columns, if the mapping describes a table
-	columns map[string][]column // by name; several only for key, in and out
+	columns map[string][]column // by name
 	words   map[string][]string
 	ops     map[string]string // the model's names of operations, by those in the file, in lower case
 	fields  map[string]string // the same for the fields of values; "" drops one
@@ -169,7 +174,7 @@ var outcomeOfWord = map[history.Word]string{
 
 // mappingChoices are the names that choose between readings, with the values that they take.
 var mappingChoices = map[string][]string{
-	"autocommit": {"on", "off"}, "keys": {"literal"}, "values": {"printed", "text"},
+	"autocommit": {"on", "off"}, "keys": {"literal"}, "values": {"printed", "text"}, "versions": {"hashes"},
 }
 
 var mappingUnits = map[string]int64{"ns": 1, "us": 1e3, "ms": 1e6, "s": 1e9}
@@ -249,27 +254,31 @@ func (m *Mapping) assign(name, value string) error {
 		m.choices[name] = value
 	case operation != "" && slices.Contains(wordsByOperation, base):
 		return m.assignOwnWords(base, operation, value)
-	case m.assignDerived(name, value), m.layout.assignLayout(name, value):
+	case m.assignDerived(name, value):
+	case name == "rows":
+		m.layout.rowsAt = newColumn(value).parts
+	case name == "header":
+		m.layout.header = phrase.Each(logtext.SplitEscaped(value, '+'), logtext.Unescape)
+	case name == "optional":
+		m.layout.optional = logtext.Unescape(value)
 	case base == "unused":
 		m.unused = append(m.unused, algo.Map(logtext.SplitEscaped(value, '|'), newColumn)...)
 	case name == "request":
-		m.request = algo.Map(logtext.SplitEscaped(value, '+'), newColumn)
+		m.request = joinedColumns(value)
 	case name == "pending":
 		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)
-	case name == "in" || name == "out" || name == "key":
-		m.columns[name] = append(m.columns[name], algo.Map(logtext.SplitEscaped(value, '+'), newColumn)...)
 	case isHint && hint != "" || slices.Contains(mappingColumns, name):
 		if isHint {
 			m.hints = append(m.hints, hint)
 		}
-		m.columns[name] = []column{newColumn(value)}
+		m.columns[name] = joinedColumns(value)
 	default:
 		if _, known := mappingWords[name]; known {
 			return m.assignWords(name, value)
 		}
 		known := append(slices.Clone(mappingColumns), "ok", "fail", "info", "accepted", "refused", "committed",
 			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "steps",
-			"skip", "rows", "header", "unused", "pending", "request",
+			"skip", "rows", "header", "optional", "unused", "pending", "request", "versions",
 			"start", "end", "nil", "unit", "autocommit", "keys", "op.NAME", "hint.NAME")
 		return fmt.Errorf("unknown name %q%s", name, likely(name, known, "the names are "))
 	}
@@ -308,8 +317,9 @@ func (m *Mapping) check(order string) error {
 	switch {
 	case !m.HasColumns() && (m.ownWords != nil || m.words["skip"] != nil):
 		return incomplete("skip and the words for one operation apply only to a table, whose columns must be mapped")
-	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.pending != nil || m.unused != nil):
-		return incomplete("rows, header, pending and unused apply only to a table, whose columns must be mapped")
+	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.layout.optional != "" ||
+		m.pending != nil || m.unused != nil):
+		return incomplete("rows, header, optional, pending and unused apply only to a table, whose columns must be mapped")
 	case !m.HasColumns():
 	case has("pair") && !has("direction"):
 		return incomplete("the mapping has pair, but no type that tells a request from its response")
@@ -329,7 +339,7 @@ func (m *Mapping) check(order string) error {
 	case m.timestamp != "":
 	case !has("type") && has("time"):
 		return incomplete("the mapping has time without type: a row that is an operation has invoke and return")
-	case has("invoke") && has("return") && m.columns["invoke"][0].text == m.columns["return"][0].text:
+	case has("invoke") && has("return") && m.joined("invoke") == m.joined("return"):
 		return fmt.Errorf("invoke and return name the same column; if rows have one time and a latency, use took=")
 	}
 	return nil
@@ -341,9 +351,9 @@ const needsTimes = "the mapping needs columns for invoke and return, or for type
 // onlyTime returns the name of the time column, if the mapping has exactly one and it is no latency.
 func (m *Mapping) onlyTime() (only string) {
 	for _, name := range timeColumns {
-		switch columns := m.columns[name]; {
-		case columns == nil:
-		case name == "took", only != "" && m.columns[only][0].text != columns[0].text:
+		switch {
+		case m.columns[name] == nil:
+		case name == "took", only != "" && m.joined(only) != m.joined(name):
 			return ""
 		case only == "":
 			only = name
@@ -433,7 +443,12 @@ func (m *Mapping) assignment(name string) string {
 		isOther := func(own string) bool { return !strings.HasPrefix(own, name+".") }
 		return phrase.Join(slices.DeleteFunc(algo.SortedKeys(m.byOperation), isOther), ",", m.assignment)
 	}
-	return name + "=" + phrase.Join(m.columns[name], "+", func(c column) string { return c.text })
+	return name + "=" + m.joined(name)
+}
+
+// joined returns the columns of a name, as in a+b.
+func (m *Mapping) joined(name string) string {
+	return phrase.Join(m.columns[name], "+", func(c column) string { return c.text })
 }
 
 // likely ends a message about an unknown word.
@@ -443,6 +458,9 @@ func likely(word string, known []string, are string) string {
 	}
 	return "; " + are + strings.Join(known, ", ")
 }
+
+// joinedColumns reads the columns of an assignment, as in a+b.
+func joinedColumns(text string) []column { return algo.Map(logtext.SplitEscaped(text, '+'), newColumn) }
 
 // newColumn reads the name of a column, or a path with dots between its parts.
 func newColumn(text string) column {

@@ -14,9 +14,9 @@ package importers
 
 import (
 	"math"
-	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // monotonicModel is the name of the model whose transactions the operations become.
@@ -80,10 +80,8 @@ func showsMonotonic(ev *event) bool {
 	if ev.kind == evOK && ev.f == "inc" {
 		return len(rows) == 1 && rows[0].Value.Kind() == history.KindInt
 	}
-	if slices.ContainsFunc(rows, func(row history.Member) bool { return row.Value != history.Null }) {
-		return false
-	}
-	return ev.kind == evInvoke && ev.f == "read"
+	isAsked := func(row history.Member) bool { return row.Value == history.Null }
+	return ev.kind == evInvoke && ev.f == "read" && algo.All(rows, isAsked)
 }
 
 // rowsByNumber returns the entries of a map whose keys are integers. In JSON, those are written as strings.

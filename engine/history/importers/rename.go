@@ -2,9 +2,11 @@ package importers
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // opName is the spelling under which op.NAME looks an operation up.
@@ -29,4 +31,100 @@ func (s *source) renameOps(h *history.Raw) {
 			h.Origins[i].Refused = op.Outcome == history.Fail && op.Error == "" && history.IsConditional(to)
 		}
 	}
+}
+
+// renamed returns the name that ops, the assignments op.NAME, give to the operation f, or "". It notes the match.
+func (s *source) renamed(ops map[string]string, f string) string {
+	name := opName(f)
+	to := ops[name]
+	if to != "" {
+		s.matchedOps[name] = true
+	}
+	return to
+}
+
+// reportUnmatched reports op.NAME and request= of m, if h has no use for them. They may be misspelled, but are no
+// error, since a short log need not have every operation.
+func (s *source) reportUnmatched(h *history.Raw, m *Mapping, r *Report) {
+	if h.Len() == 0 {
+		return
+	}
+	for _, name := range algo.SortedKeys(m.ops) {
+		if !s.matchedOps[name] {
+			r.warn("no operation is named %q, so op.%[1]s= in the mapping had no effect", name)
+			r.markUnmatched()
+		}
+	}
+	if m.request != nil && !h.HasRequests() {
+		r.warnUnmatched("no operation has the id that request= names in the mapping, so no retries were joined")
+	}
+}
+
+// fieldRenamer applies the assignments field.NAME=OTHER to one history. They rename or drop a field of the objects in
+// inputs and outputs, and are the user's answer when a model does not know a field.
+type fieldRenamer struct {
+	to   map[string]string // the new name of each field; "" drops it
+	used map[string]bool
+}
+
+// renameFields applies the assignments of the mapping m, if it has any. It fails if one names a field that no
+// operation has, since that is most likely a slip.
+func renameFields(h *history.Raw, m *Mapping) error {
+	if len(m.fields) == 0 {
+		return nil
+	}
+	r := fieldRenamer{to: m.fields, used: map[string]bool{}}
+	for i := range h.Len() {
+		op := h.Op(i)
+		var err error
+		if op.In, err = r.rename(op.In); err == nil {
+			op.Out, err = r.rename(op.Out)
+		}
+		if err != nil {
+			return h.Errorf(i, "after the mapping has renamed its fields, a value has a %v", err)
+		}
+		h.Set(i, &op)
+	}
+	for _, name := range algo.SortedKeys(r.to) {
+		if !r.used[name] && h.Len() > 0 {
+			return &history.Error{Path: h.Path, Msg: fmt.Sprintf(
+				"the mapping has field.%s, but no input or output has a field of that name", name)}
+		}
+	}
+	return nil
+}
+
+// rename returns v with its fields renamed, at any depth.
+func (r fieldRenamer) rename(v history.Value) (history.Value, error) {
+	if v.Kind() == history.KindArray {
+		elements, _ := v.Elems()
+		for i := range elements {
+			var err error
+			if elements[i], err = r.rename(elements[i]); err != nil {
+				return v, err
+			}
+		}
+		return history.Array(elements...), nil
+	}
+	members, isObject := v.Members()
+	if !isObject {
+		return v, nil
+	}
+	var kept []history.Member
+	for _, member := range members {
+		name, _ := member.Key.Str()
+		if to, isMapped := r.to[name]; isMapped {
+			r.used[name] = true
+			if to == "" {
+				continue
+			}
+			member.Key = history.String(to)
+		}
+		var err error
+		if member.Value, err = r.rename(member.Value); err != nil {
+			return v, err
+		}
+		kept = append(kept, member)
+	}
+	return history.Object(kept...)
 }

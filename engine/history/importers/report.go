@@ -81,6 +81,15 @@ func (r *Report) warnEitherWay(format string, args ...any) {
 	r.MayHide = append(r.MayHide, r.Warnings[len(r.Warnings)-1])
 }
 
+// warnUnmatched is warnEitherWay for a part of the mapping that matches nothing.
+func (r *Report) warnUnmatched(format string, args ...any) {
+	r.warnEitherWay(format, args...)
+	r.markUnmatched()
+}
+
+// markUnmatched lists the latest warning in Unmatched.
+func (r *Report) markUnmatched() { r.Unmatched = append(r.Unmatched, r.Warnings[len(r.Warnings)-1]) }
+
 func (r *Report) skip(line int32, text string) {
 	if r.Skipped++; r.Skipped <= 3 {
 		const most = 120

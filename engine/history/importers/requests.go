@@ -13,13 +13,10 @@ import (
 // name of a client, would be shared by different requests.
 func requestID(parts []history.Value) history.Value {
 	isMissing := func(v history.Value) bool { return orNull(v) == history.Null || v == history.String("") }
-	switch {
-	case slices.ContainsFunc(parts, isMissing):
+	if slices.ContainsFunc(parts, isMissing) {
 		return history.Absent
-	case len(parts) == 1:
-		return parts[0]
 	}
-	return history.Array(parts...)
+	return oneOrList(parts)
 }
 
 // readRequest gives op the request id of its row, if there is one.
@@ -31,24 +28,19 @@ func (r *tableReader) readRequest(row *tableRow, op *rawOp) error {
 		return r.fail(cell{line: int(row.line)}, "request", "the rows are statements of transactions, whose retries "+
 			"cannot be joined; write one row for each attempt of a whole transaction")
 	}
-	var parts []history.Value
-	for _, part := range r.m.request {
-		c, err := r.combine(row, "request", []column{part})
-		if err != nil {
-			return err
-		}
-		if looksNull(c) {
-			c.v = history.Null
-		}
-		if c.v.Kind() == history.KindDecimal { // 3.1 and 3.10 are different ids
-			c.v = history.String(c.text)
-		}
-		parts = append(parts, c.v)
+	id, err := r.get(row, "request")
+	if part := partOfID(id); part != history.Absent {
+		op.Hints = setHint(op.Hints, history.RequestHint, part)
 	}
-	if id := requestID(parts); id != history.Absent {
-		op.Hints = setHint(op.Hints, history.RequestHint, id)
+	return err
+}
+
+// partOfID returns a cell as a request id or a part of one, or Absent if it is blank.
+func partOfID(c cell) history.Value {
+	if c.v.Kind() == history.KindDecimal || c.process() == history.Absent { // 3.1 and 3.10 are different ids
+		return c.process()
 	}
-	return nil
+	return c.v
 }
 
 // takeRequestsFromFields makes request ids of the named fields, for a format that has no columns. It reports whether

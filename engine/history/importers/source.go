@@ -56,7 +56,7 @@ func open(path string, o *Options) (*source, error) {
 }
 
 func newSource(path, text string, o *Options) *source {
-	src := &source{path: path, text: text, ctx: o.Context, lastLine: 1}
+	src := &source{path: path, text: text, ctx: o.Context, lastLine: 1, matchedOps: map[string]bool{}}
 	src.names.vocabulary = o.Vocabulary
 	if o.additions != nil {
 		src.ops = o.additions.ops

@@ -30,19 +30,18 @@ type tableReader struct {
 	nulls       map[string]cell   // answers that may mean null, by their text
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64             // that of opts, less any resolution that it includes
-	okWithError int32             // a line that has an error but is taken as ok; 0: none
+	lastSkipped int32             // the line of the latest row that skipRow has counted
+	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
-	versionAt         map[string]int            // see Mapping.versionIndex; for in and out
-	echoes            bool                      // see writesEcho
-	decimals          tableDecimals             // see tabledecimal.go
-	timestamps        []int64                   // by row, if rows have one time each, with or without a latency
-	statuses          map[string]history.Result // see meaningOfStatus
-	uncheckedNotFound int32                     // the line of a read that found nothing but is mapped to info; 0: none
-	uncheckedAnswer   int32                     // the line of another answer that is mapped to fail; 0: none
-	firstStatus       map[string]cell           // by operation; see checkStatus
-	lastCall          perProcess[string]        // the operation that each process called last, for checkStatus
-	deriver           *deriver                  // nil unless the mapping needs one
+	versionAt   map[string]int            // see Mapping.versionIndex; for in and out
+	echoes      bool                      // see writesEcho
+	decimals    tableDecimals             // see tabledecimal.go
+	timestamps  []int64                   // by row, if rows have one time each, with or without a latency
+	statuses    map[string]history.Result // see meaningOfStatus
+	firstStatus map[string]cell           // by operation; see checkStatus
+	lastCall    perProcess[string]        // the operation that each process called last, for checkStatus
+	deriver     *deriver                  // nil unless the mapping needs one
 }
 
 // tableField is a name of the mapping, prepared for reading many rows.
@@ -71,9 +70,8 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	src.layout = m.layout
 	clean := *rep
 	rows := mappedRows
-	// A column may itself have a name such as a+b.
-	if key := m.assignment("key")[len("key="):]; len(m.columns["key"]) > 1 && src.namesColumn(key) {
-		m.columns["key"] = []column{newColumn(key)}
+	if err := m.settleJoins(src); err != nil {
+		return nil, err
 	}
 	if (o.Statements || o.Model == streamModel) && m.fitsStatements() && m.columns["txn"] == nil {
 		rows = unsureRows
@@ -96,11 +94,6 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	}
 }
 
-// namesColumn reports whether a CSV table or the first JSON object has a column of this name.
-func (s *source) namesColumn(name string) bool {
-	return s.hasColumns(name) || slices.Contains(s.firstNames(), name)
-}
-
 // rowKind says what the rows of a table without txn= are taken for.
 type rowKind uint8
 
@@ -113,6 +106,7 @@ const (
 func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
 	r := &tableReader{kind: rows, src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
 	r.opts = o
+	r.warned = map[string]bool{}
 	r.took.unix = notUnix
 	r.clockError = o.ClockError
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
@@ -130,7 +124,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		r.fields[name[0]] = append(r.fields[name[0]], tableField{name, columns, -1})
 	}
 	if m.columns["txn"] != nil || rows == statementRows {
-		r.txns = &tableTxns{warned: map[string]bool{}}
+		r.txns = &tableTxns{}
 	}
 	visit, events := r.operation, m.columns["type"] != nil
 	if events {
@@ -186,30 +180,33 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	if m.goStructs() && m.columns["found"] == nil {
 		r.readZeroValues(h)
 	}
-	r.warnOfErrorsWithoutOutcome()
 	return h, nil
 }
 
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
 func (r *tableReader) warnOfWhatIsLeftOut() {
-	r.warnOfUncheckedNotFound()
 	r.warnOfUnmappedConditions()
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
 	r.warnOfFieldsBesideRows()
 }
 
-// warnOfErrorsWithoutOutcome warns if a row counts as ok although it has an error.
-func (r *tableReader) warnOfErrorsWithoutOutcome() {
-	if r.okWithError <= 0 {
-		return
+// warnOnce calls warn, unless it has already done so for this topic.
+func (r *tableReader) warnOnce(topic string, warn func(string, ...any), format string, args ...any) {
+	if !r.warned[topic] {
+		r.warned[topic] = true
+		warn(format, args...)
 	}
+}
+
+// warnOfErrorWithoutOutcome warns that a row counts as ok although it has an error.
+func (r *tableReader) warnOfErrorWithoutOutcome(line int32) {
 	advice := "map outcome="
 	if r.m.columns["outcome"] != nil {
-		advice = "write " + r.m.assignment("outcome") + "+" + r.m.columns["error"][0].text + ", and add the error to info="
+		advice = "write " + r.m.assignment("outcome") + "+" + r.m.joined("error") + ", and add the error to info="
 	}
-	r.rep.warnEitherWay("line %d has an error but no outcome, so it counts as ok; if it may not have taken effect, %s",
-		r.okWithError, advice)
+	r.warnOnce("error", r.rep.warnEitherWay, "line %d has an error but no outcome, so it counts as ok; if it may not "+
+		"have taken effect, %s", line, advice)
 }
 
 // assemble makes a history of the rows that were read.
@@ -266,10 +263,7 @@ func (r *tableReader) checkNames(names []string) error {
 					continue
 				}
 			}
-			i := -1
-			for n := len(c.parts); n > 0 && i < 0; n-- {
-				i = columnOf(names, strings.Join(c.parts[:n], "."))
-			}
+			i := c.indexIn(names)
 			if i >= 0 && !slices.Contains(names[i+1:], names[i]) {
 				continue
 			}
@@ -324,14 +318,10 @@ func (r *tableReader) checkSeen() error {
 // firstNames are the names in the first JSON object, and paths to their members.
 func (s *source) firstNames() (names []string) {
 	s.objects(func(es []entry, _ int) error {
-		for _, e := range es {
-			names = append(names, e.key)
-			members, _ := e.value.Members()
-			for _, m := range members {
-				name, _ := m.Key.Str()
-				names = append(names, e.key+"."+name)
-			}
-		}
+		(&tableRow{fields: es}).eachCell(func(name string, _ history.Value) bool {
+			names = append(names, name)
+			return !strings.Contains(name, ".")
+		})
 		return errEnough
 	})
 	return names
@@ -342,9 +332,7 @@ func (r *tableReader) fail(c cell, name, format string, args ...any) error {
 	return &history.Error{Path: r.src.path, Line: c.line, Col: c.col, Msg: fmt.Sprintf(format, args...) + " (mapping " + r.m.assignment(name) + ")"}
 }
 
-// get returns the value that a name has in a row: the list of those of its
-// columns that are not empty, one alone as it is, Absent where all are empty or
-// the mapping lacks the name.
+// get returns the value that a name has in a row, or Absent if its cells are empty or the mapping lacks the name.
 func (r *tableReader) get(row *tableRow, name string) (cell, error) {
 	if row.derived != nil {
 		if c, isDerived := row.derived[name]; isDerived {
@@ -371,8 +359,7 @@ func (r *tableReader) get(row *tableRow, name string) (cell, error) {
 
 // combine is get for paths, lists of columns, and JSON.
 func (r *tableReader) combine(row *tableRow, name string, columns []column) (cell, error) {
-	out := cell{line: int(row.line)}
-	list := make([]history.Value, 0, 4)
+	cells := make([]cell, 0, 4)
 	for _, column := range columns {
 		c, err := row.find(column)
 		if err != nil {
@@ -384,24 +371,12 @@ func (r *tableReader) combine(row *tableRow, name string, columns []column) (cel
 		if r.isNull(c, name, len(columns) > 1) {
 			c.v = history.Null
 		}
-		if c.v == history.Absent {
-			if c.col > 0 {
-				out.line, out.col = c.line, c.col
-			}
-			if name == "key" && len(columns) > 1 { // or the keys (a, nothing) and (nothing, a) would be one
-				list = append(list, history.Null)
-			}
-			continue
+		if len(columns) == 1 {
+			return c, nil
 		}
-		list = append(list, c.v)
-		if out = c; len(list) > 1 {
-			out.v = byElement(columns, list)
-		}
+		cells = append(cells, c)
 	}
-	if name == "key" && len(columns) > 1 && out.v != history.Absent {
-		out.v = history.Array(list...)
-	}
-	return out, nil
+	return joinCells(name, columns, cells), nil
 }
 
 // isNull reports whether the mapping says that a cell means null. One that is
@@ -431,8 +406,7 @@ func (r *tableReader) common(row *tableRow) (process, key, in history.Value, f s
 	case r.m.columns["f"] == nil:
 		err = r.fail(cells[2], "in", `the mapping names no column for f, the operation, and %s is not a transaction such as [["w","x",1]]`, orNone(cells[2].text))
 	default:
-		c, _ := r.get(row, "f")
-		err = r.fail(c, "f", "the row names no operation")
+		err = r.fail(cell{line: int(row.line)}, "f", "the row names no operation")
 	}
 	key = cells[1].v
 	in = r.input(f, cells[2])
@@ -583,7 +557,7 @@ func (r *tableReader) operation(row *tableRow) error {
 			return r.fail(cell{line: int(row.line)}, "error", "this %s has an error, and neither a result nor an "+
 				"outcome; map a column with outcome= that says fail if it had no effect, or info if that is unknown", f)
 		}
-		note(&r.okWithError, row.line)
+		r.warnOfErrorWithoutOutcome(row.line)
 	}
 	r.x.add(process, op, row.line)
 	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsConditional(f) && op.Error == ""

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
 )
@@ -18,19 +19,27 @@ import (
 type keyAnd struct{ key, text string }
 
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
-// version belongs to one value, and only one write can have stored that value.
+// version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values map[keyAnd][]history.Value // by version: the different values that rows show with it
-	writes map[keyAnd]int             // by value: the writes that may have stored it
+	values   map[keyAnd][]history.Value // by version: the different values that rows show with it
+	versions map[keyAnd][]string        // by value: the different versions that rows show with it
+	writes   map[keyAnd]int             // by value: the writes that may have stored it
+	shown    map[keyAnd]int             // by value: those of its writes that show their version
+	// hashRepeats says that two writes of one value got the same version, which does not look like a count. changes says
+	// that some value has two versions.
+	hashRepeats, changes bool
+	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
+	startAtZero bool
 }
+
+// countedVersion matches a version such as 7, v7 or W/"7". A count may repeat after a delete, or if a write changes
+// nothing.
+var countedVersion = lazyregexp.New(`^(?i:W/"|v|r|rev-?)?[\d.+]+"?$`)
 
 // operationOf returns the model's name for the operation of a row.
 func (r *tableReader) operationOf(row *tableRow) string {
 	f, _ := r.get(row, "f") // an error is reported when the row is read
-	if renamed := r.src.renamed(r.m.ops, f.text); renamed != "" {
-		return renamed
-	}
-	return opName(f.text)
+	return cmp.Or(r.src.renamed(r.m.ops, f.text), opName(f.text))
 }
 
 // hadNoEffect reports whether a write certainly changed nothing.
@@ -47,30 +56,38 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	if err := d.derive(row); err != nil {
 		return err
 	}
-	if d.versions.values == nil {
-		d.versions = versionedValues{values: map[keyAnd][]history.Value{}, writes: map[keyAnd]int{}}
-	}
 	key, _ := d.get(row, "key")
 	value, _ := d.get(row, "out")
 	version, _ := d.get(row, "version")
-	if f := d.operationOf(row); f == "exists" || d.skips(row) {
+	f := d.operationOf(row)
+	isWrite := !d.onlyReads(f)
+	if f == "exists" || d.skips(row) || isWrite && d.hadNoEffect(row) {
 		return nil
-	} else if !d.onlyReads(f) {
-		if d.hadNoEffect(row) {
-			return nil
-		}
+	}
+	if isWrite {
 		value, _ = d.get(row, "in")
-		d.versions.writes[keyAnd{key.v.Label(), orNull(value.v).Text()}]++
-		// One column may hold both the version that a read returned and the one that a write expects.
-		if condition, _ := d.get(row, "if"); condition.text == version.text {
-			return nil
-		}
 	}
-	if version.text == "" || orNull(value.v) == history.Null {
+	known := &d.versions
+	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
+	known.writes[ofValue] += algo.OneIf(isWrite)
+	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
+	// A write may show only the version that it expects. But if that is a hash in a column of its own, the write kept it.
+	condition, _ := d.get(row, "if")
+	switch {
+	case version.text == "", orNull(value.v) == history.Null:
+		return nil
+	case !isWrite || condition.text != version.text:
+		known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
+		known.startAtZero = known.startAtZero || ofVersion.text == "0"
+	case condition.col == version.col, countedVersion().MatchString(ofVersion.text):
 		return nil
 	}
-	at := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
-	d.versions.values[at] = algo.AppendNew(d.versions.values[at], value.v)
+	if len(known.versions[ofValue]) < 2 { // more would tell nothing new
+		known.versions[ofValue] = algo.AppendNew(known.versions[ofValue], ofVersion.text)
+	}
+	known.shown[ofValue] += algo.OneIf(isWrite)
+	known.changes = known.changes || len(known.versions[ofValue]) > 1
+	known.hashRepeats = known.hashRepeats || known.shown[ofValue] > 1 && !countedVersion().MatchString(ofVersion.text)
 	return nil
 }
 
@@ -116,8 +133,7 @@ func (d *deriver) applyCondition(row *tableRow) error {
 		row.derived["in"] = in.holding(expected)
 	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
-			"with op.%s=",
-			orNone(at.text), opName(at.text))
+			"with op.%s=", orNone(at.text), opName(at.text))
 	case expected == history.Null:
 		row.derived["f"] = at.holding(history.String("put-if-absent"))
 	default:
@@ -175,35 +191,37 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 	}
 	if d.m.columns["version"] == nil {
 		if condition.v.Kind() == history.KindString && strings.ContainsAny(condition.text, "=<>(*") {
-			return history.Absent, d.fail(condition, "if",
-				"the condition %s is an expression; log the value that it "+
-					"expects in a column of its own", orNone(condition.text))
+			return history.Absent, d.fail(condition, "if", "the condition %s is an expression; log the value that it "+
+				"expects in a column of its own", orNone(condition.text))
 		}
 		return condition.v, nil
 	}
 	key, _ := d.get(row, "key")
 	values := d.versions.values[keyAnd{key.v.Label(), logtext.Unquote(condition.text)}]
 	switch {
-	case len(values) == 0 && condition.text == "0" && !d.versions.startAtZero():
+	case len(values) == 0 && condition.text == "0" && !d.versions.startAtZero:
 		return history.Null, nil
 	case len(values) == 0 && d.hadNoEffect(row):
 		return history.String("the value of version " + condition.text), nil
-	case len(values) == 1 && d.versions.writes[keyAnd{key.v.Label(), values[0].Text()}] <= 1:
+	case len(values) == 0:
+		return history.Absent, d.fail(condition, "if", "the log does not show which write made the version %s; that "+
+			"needs a row with this version and its value", orNone(condition.text))
+	case len(values) > 1:
+		return history.Absent, d.fail(condition, "if", "the version %s stands for two values, %s and %s",
+			orNone(condition.text), orNone(values[0].Text()), orNone(values[1].Text()))
+	}
+	known := &d.versions
+	ofValue := keyAnd{key.v.Label(), values[0].Text()}
+	areHashes := d.m.choices["versions"] == "hashes" || known.hashRepeats && !known.changes
+	advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
+	switch writes := known.writes[ofValue]; {
+	case writes <= 1, len(known.versions[ofValue]) == 1 && (known.shown[ofValue] == writes || areHashes):
 		return values[0], nil
+	case known.changes:
+		advice = ""
 	}
-	return history.Absent, d.fail(condition, "if",
-		"the log does not show which write made the version %s; that needs "+
-			"a row with this version and its value, and a different value for each write", orNone(condition.text))
-}
-
-// startAtZero reports whether 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
-func (v versionedValues) startAtZero() bool {
-	for at := range v.values {
-		if at.text == "0" {
-			return true
-		}
-	}
-	return false
+	return history.Absent, d.fail(condition, "if", "the log does not show which write made the version %s, as several "+
+		"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)
 }
 
 // warnOfUnmappedConditions warns of a column that the mapping leaves out, although its name suggests a condition and a
@@ -246,9 +264,8 @@ func (r *tableReader) warnOfUnmappedConditions() {
 			if text := fName(v); v != history.False && text != "" && text != "-" && text != "-1" &&
 				logtext.MayHoldCondition(name) {
 				skip[strings.ToLower(name)] = true
-				r.rep.warnMayHide("the column %s may hold a condition of the %s on line %d, but it is not in "+
-					"the mapping, "+
-					"so it is not checked; map it with if= or if-absent=", orNone(name), f, row.line)
+				r.rep.warnMayHide("the column %s may hold a condition of the %s on line %d, but it is not in the "+
+					"mapping, so it is not checked; map it with if= or if-absent=", orNone(name), f, row.line)
 				return false
 			}
 			return true

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/internal/ahead"
+	"pinyon/internal/phrase"
 )
 
 const (
@@ -29,8 +30,7 @@ type csvBlock struct {
 	err  error // what follows the rows; io.EOF at the end of the table
 }
 
-// csvRows calls visit with each row after the header. t has what the rows share: the csv.Reader (r), and the
-// number of columns in the header (width).
+// csvRows calls visit with each row after the header.
 func (s *source) csvRows(t *csvTable, visit func(*tableRow) error) error {
 	if len(s.text) < largeTable || runtime.GOMAXPROCS(0) == 1 {
 		return s.csvBlocks(t, 0, blockCells/16, visit)
@@ -70,8 +70,7 @@ func (s *source) csvBlocks(t *csvTable, workers, size int, visit func(*tableRow)
 }
 
 // csvRow adds the next row to b, unless the row is blank or only a drawn rule such as "---". It returns io.EOF
-// after the last row. t.above, the number of lines above the header, converts the CSV reader's line numbers to
-// those of the file.
+// after the last row.
 func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 	record, err := t.r.Read()
 	switch {
@@ -82,19 +81,16 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 	case !slices.ContainsFunc(record, isData):
 		return nil
 	}
-	cells := len(record)
-	for cells > t.width && strings.TrimSpace(record[cells-1]) == "" {
-		cells-- // a separator at the end of the row
+	if err := s.checkWidth(t, record); err != nil {
+		return err
 	}
-	if line, _ := t.r.FieldPos(0); cells != t.width {
-		return s.errorOn(int32(line+t.above), "the row has %d cells, but the header has %d; quote cells that contain "+
-			"the separator", cells, t.width)
-	}
-	for i, text := range record {
-		c := cell{text: strings.TrimSpace(text)}
-		c.line, c.col = t.r.FieldPos(i)
+	for i := range max(len(record), t.width) {
+		var c cell
+		if i < len(record) {
+			c.text = strings.TrimSpace(record[i])
+		}
+		c.line, c.col = t.r.FieldPos(min(i, len(record)-1))
 		c.line += t.above
-		// plainInt is a fast parser for an integer at an offset, here 0.
 		if n, end, ok := plainInt(c.text, 0); ok && end == len(c.text) {
 			c.v = history.Int(n)
 		} else if c.text != "" && len(c.text) <= 8 && c.text[0] >= 'A' {
@@ -105,4 +101,28 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 	}
 	b.ends = append(b.ends, len(b.cells))
 	return nil
+}
+
+// checkWidth refuses the row that was just read if it has too many cells, or lacks one that is not optional.
+func (s *source) checkWidth(t *csvTable, record []string) error {
+	cells := len(record)
+	for cells > t.width && strings.TrimSpace(record[cells-1]) == "" {
+		cells-- // a separator at the end of the row
+	}
+	advice := "quote cells that contain the separator"
+	switch {
+	case cells == t.width:
+		return nil
+	case cells > t.width:
+	case t.r.InputOffset() == t.size && !strings.HasSuffix(s.text, "\n"):
+		advice = "the file may have been cut off here. If the row is whole, end it with a line break"
+	case s.layout.optional == "" || columnOf(t.names[:cells+1], s.layout.optional) < 0:
+		advice = "if rows omit their last cells when those are empty, add " +
+			phrase.ShellWord("optional="+t.names[cells]) + " to the mapping. If the line is no operation, remove it"
+	default:
+		return nil
+	}
+	line, _ := t.r.FieldPos(0)
+	return s.errorOn(int32(line+t.above), "the row has %s, but the header has %d; %s", phrase.Count(cells, "cell"),
+		t.width, advice)
 }

@@ -49,9 +49,7 @@ func (m *Mapping) assignDerived(name, value string) bool {
 		return false
 	}
 	m.derives = true
-	for _, text := range logtext.SplitEscaped(value, '+') {
-		m.columns[name] = append(m.columns[name], newColumn(text))
-	}
+	m.columns[name] = append(m.columns[name], joinedColumns(value)...)
 	return true
 }
 
@@ -159,6 +157,8 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		}
 	}
 	if r.m.columns["version"] != nil {
+		d.versions = versionedValues{values: map[keyAnd][]history.Value{}, versions: map[keyAnd][]string{},
+			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}}
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}
@@ -182,7 +182,9 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 }
 
 // skips reports whether skip= names the operation of a row that has been derived.
-func (d *deriver) skips(row *tableRow) bool { return d.m.word(row.name, "skip") != "" }
+func (d *deriver) skips(row *tableRow) bool {
+	return row.name != "" && d.m.word(row.name, "skip") != ""
+}
 
 // derive sets row.name and row.derived, except for what a condition or a receipt changes.
 func (d *deriver) derive(row *tableRow) error {
@@ -220,6 +222,9 @@ func (d *deriver) derive(row *tableRow) error {
 	}
 	if f := d.operationOf(row); d.m.columns["prefix"] != nil && (f == "list" || f == "scan") {
 		prefix, _ := d.get(row, "prefix")
+		if len(d.m.columnsFor("prefix", row.name)) > 1 && prefix.v.Kind() == history.KindArray {
+			return d.fail(prefix, "prefix", "a prefix cannot be joined from several columns")
+		}
 		row.derived["in"] = prefix.holding(object("prefix", history.String(prefix.text)))
 		row.derived["key"] = prefix.holding(history.Absent)
 	}
@@ -361,10 +366,7 @@ func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cel
 	if key != "" {
 		row.derived["key"] = at.holding(history.String(key))
 	}
-	row.derived["in"] = at.holding(cmp.Or(values...))
-	if len(values) > 1 {
-		row.derived["in"] = at.holding(history.Array(values...))
-	}
+	row.derived["in"] = at.holding(oneOrList(values))
 	return nil
 }
 

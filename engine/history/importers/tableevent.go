@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
 )
 
 // event reads a row that is an event.
@@ -103,7 +102,7 @@ func (r *tableReader) completion(row *tableRow, c cell, what string) (kind, erro
 	}
 	switch what {
 	case "":
-		return 0, r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=", orNone(c.text))
+		return 0, r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=, or with skip= if the row is no event", orNone(c.text))
 	case "end":
 		k, named, err := r.outcome(row, "outcome")
 		if err == nil && !named {
@@ -124,15 +123,7 @@ func (r *tableReader) byTime() bool {
 // calls and returns of one process keep their turns.
 func (r *tableReader) orderEvents() error {
 	if r.byTime() && (r.clockError == 0 || !r.rowsInTurn()) {
-		order := algo.Identity(int(r.events.n))
-		times := func(a, b int32) int { return cmp.Compare(r.events.at(a).time, r.events.at(b).time) }
-		if !slices.IsSortedFunc(order, times) {
-			slices.Reverse(order) // the latest first is what many logs are
-			if !slices.IsSortedFunc(order, times) {
-				order = algo.Sorted(order)
-				algo.SortStableFunc(order, times)
-			}
-		}
+		order, _ := orderByTime(int(r.events.n), func(i int32) int64 { return r.events.at(i).time })
 		if !r.opts.Async {
 			r.takeTurns(order)
 		}

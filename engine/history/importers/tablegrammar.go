@@ -5,6 +5,7 @@ package importers
 // docs/reference/log-formats.md summarizes this grammar for users.
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -68,10 +69,7 @@ func StatementName(text string) string {
 
 // firstWord returns the verb of a statement, in lower case.
 func firstWord(text string) string {
-	if words := statementWords(text); len(words) > 0 {
-		return words[0]
-	}
-	return ""
+	return cmp.Or(statementWords(text)...)
 }
 
 // isSQLVerb reports whether a word starts an SQL statement that reads or changes rows.
@@ -149,7 +147,7 @@ func writesEcho(h *history.Raw) bool {
 	evident := false
 	for i := range h.Len() {
 		result := h.Out(i)
-		// Only the statements that carry a value count: inserts, writes, updates (writesValue), appends and adds.
+		// Only the statements that carry a value count.
 		if f := h.F(i); !writesValue(f) && f != "append" && f != "add" || orNull(result) == history.Null {
 			continue
 		}

@@ -79,8 +79,6 @@ type statementKind struct {
 func (r *tableReader) statementKinds(h *history.Raw) map[string]*statementKind {
 	kinds := map[string]*statementKind{}
 	for _, f := range h.OperationNames() {
-		// Take the known statements (StatementName is "" for any other) that start with select, insert, update or
-		// delete, except for a delete with a condition.
 		if verb := firstWord(f); isSQLVerb(verb) && StatementName(f) != "" && f != "delete-if" {
 			kinds[f] = &statementKind{verb: verb}
 		}

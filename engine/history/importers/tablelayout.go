@@ -1,34 +1,22 @@
 package importers
 
 // This file finds the rows of a table that is laid out in an unusual way. With rows= in the mapping, they are a list
-// inside one JSON object. With header=, the file has no line that names its columns.
+// inside one JSON object. With header=, the file has no line that names its columns. With optional=, rows may end early.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"pinyon/internal/algo"
-	"pinyon/internal/logtext"
-	"pinyon/internal/phrase"
 )
 
 // layout says where the rows of a table are. The zero value is for an ordinary table.
 type layout struct {
 	rowsAt []string // the path of the list of rows
 	header []string // the names of the columns, if the file has none
-}
-
-// assignLayout takes rows= and header=, and reports whether name is one of them.
-func (l *layout) assignLayout(name, value string) bool {
-	switch name {
-	case "rows":
-		l.rowsAt = newColumn(value).parts
-	case "header":
-		l.header = phrase.Each(logtext.SplitEscaped(value, '+'), logtext.Unescape)
-	default:
-		return false
-	}
-	return true
+	// optional is the first of the columns that a row may omit at its end.
+	optional string
 }
 
 // enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
@@ -42,16 +30,13 @@ func (r *jsonRows) enter(path []string) (others []string, err error) {
 			return nil, r.src.errorAt(r.at, "expected a JSON object, because the mapping has rows=")
 		}
 		fields, err := r.object()
-		if err != nil {
+		if err := cmp.Or(err, r.expectEnd()); err != nil {
 			return nil, err
-		}
-		if r.next() != 0 {
-			return nil, r.src.errorAt(r.at, "unexpected text after the object that has the rows")
 		}
 		names := algo.Map(fields, func(f entry) string { return f.key })
 		at := slices.Index(names, wanted)
 		if at < 0 {
-			return nil, r.src.errorAt(start, "there is no field %q for rows=%s", wanted,
+			return nil, r.src.errorAt(start, "there is no field %q with the operations%s", wanted,
 				likely(wanted, names, "the fields are "))
 		}
 		r.at = fields[at].at
@@ -59,7 +44,7 @@ func (r *jsonRows) enter(path []string) (others []string, err error) {
 		others = append(others, slices.Delete(names, at, at+1)...)
 	}
 	if r.next() != '[' {
-		return nil, r.src.errorAt(r.at, "expected a list, because the mapping has rows=%s", strings.Join(path, "."))
+		return nil, r.src.errorAt(r.at, "expected a list of operations in %s", strings.Join(path, "."))
 	}
 	return others, nil
 }
@@ -89,11 +74,13 @@ func (s *source) firstRow(fits func(cells int) bool) *csvTable {
 // rowsWithoutHeader is source.rows for a table whose columns are named by header=.
 func (s *source) rowsWithoutHeader(check func(names []string) error, visit func(*tableRow) error) error {
 	names := s.layout.header
-	t := s.firstRow(func(cells int) bool { return cells == len(names) })
+	t := cmp.Or(s.firstRow(func(cells int) bool { return cells == len(names) }),
+		s.firstRow(func(cells int) bool { return cells > 1 && cells < len(names) }))
 	if t == nil {
 		return s.errorOn(1, "header= names %d columns, but the first row does not have that many cells", len(names))
 	}
 	t.names = names
+	t.width = len(names)
 	if err := check(names); err != nil {
 		return err
 	}

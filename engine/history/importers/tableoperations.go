@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // operationNamed returns what the name f means in the rows of the table.
@@ -64,59 +65,43 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	if r.x == nil || !r.m.oneColumn() {
 		return nil
 	}
-	type counter struct {
-		first, steps, filled int // the first operation with a number, all operations, and those with a number
-		least, greatest      int64
-		distinct             map[int64]bool
-	}
-	var counters []*counter
-	byKey := map[string]*counter{}
+	var increments []int
 	for i := range h.Len() {
-		if f := h.F(i); !strings.HasPrefix(f, "inc") && !strings.HasPrefix(f, "dec") || amountNames[f][0] == "" {
-			continue
+		if f := h.F(i); (strings.HasPrefix(f, "inc") || strings.HasPrefix(f, "dec")) && amountNames[f][0] != "" {
+			increments = append(increments, i)
 		}
-		c := byKey[h.Key(i)]
-		if c == nil {
-			c = &counter{distinct: map[int64]bool{}}
-			byKey[h.Key(i)] = c
-			counters = append(counters, c)
-		}
-		c.steps++
-		n, isNumber := h.In(i).Int64()
-		if !isNumber {
-			continue
-		}
-		if c.filled == 0 {
-			c.first = i
-			c.least = n
-			c.greatest = n
-		}
-		c.filled++
-		c.least = min(c.least, n)
-		c.greatest = max(c.greatest, n)
-		c.distinct[n] = true
 	}
 	const advice = "add op.%[1]s=%[2]s to the mapping if it is the amount, or op.%[1]s=%[3]s if it is the reply"
-	var unclear *counter
+	unclear := -1
 	var opsByKey map[string][]int // built only if it is needed
-	for _, c := range counters {
-		f := h.F(c.first)
-		mayBeReplies := 2*len(c.distinct) > c.filled && c.filled > 1 && uint64(c.greatest-c.least) < uint64(c.steps)
+	for _, steps := range algo.GroupBy(increments, h.Key) {
+		filled := algo.Filter(steps, func(i int) bool { return h.In(i).Kind() == history.KindInt })
+		if filled == nil {
+			continue
+		}
+		numbers := algo.Map(filled, func(i int) int64 {
+			n, _ := h.In(i).Int64()
+			return n
+		})
+		least, greatest := slices.Min(numbers), slices.Max(numbers)
+		mostDiffer := 2*len(algo.Set(numbers)) > len(filled) && len(filled) > 1
+		mayBeReplies := mostDiffer && uint64(greatest-least) < uint64(len(steps))
 		if mayBeReplies && opsByKey == nil {
 			opsByKey = groupByKey(h)
 		}
-		if mayBeReplies && !r.showsAmounts(h, opsByKey[h.Key(c.first)], c.greatest+int64(c.steps-c.filled)) {
-			return r.failAt(h, c.first, "in", "the value of this %[1]s may be its amount or the new count; "+advice,
+		if mayBeReplies && !r.showsAmounts(h, opsByKey[h.Key(steps[0])], greatest+int64(len(steps)-len(filled))) {
+			f := h.F(filled[0])
+			return r.failAt(h, filled[0], "in", "the value of this %[1]s may be its amount or the new count; "+advice,
 				f, amountNames[f][0], amountNames[f][1])
 		}
-		if unclear == nil && c.filled > 0 && (c.least != 1 || c.greatest != 1) {
-			unclear = c
+		if unclear < 0 && (least != 1 || greatest != 1) {
+			unclear = filled[0]
 		}
 	}
-	if unclear != nil {
-		f := h.F(unclear.first)
+	if unclear >= 0 {
+		f := h.F(unclear)
 		r.rep.warnMayAccuse("the value of the %[1]s on line %[4]d is read as its amount; "+advice,
-			f, amountNames[f][0], amountNames[f][1], h.Origins[unclear.first].Line)
+			f, amountNames[f][0], amountNames[f][1], h.Origins[unclear].Line)
 	}
 	return nil
 }

@@ -21,15 +21,15 @@ const positionColumn = "(row)"
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.
 func (r *tableReader) rows(visit func(*tableRow) error) error {
 	if r.m.columns["steps"] != nil {
-		return r.src.rows(r.checkNames, func(row *tableRow) error { return r.visitSteps(row, visit) })
+		return r.operationRows(func(row *tableRow) error { return r.visitSteps(row, visit) })
 	}
 	if r.m.columns["pair"] == nil {
-		return r.src.rows(r.checkNames, visit)
+		return r.operationRows(visit)
 	}
 	var requests []*tableRow
 	position := 0
 	waiting := map[history.Value]*tableRow{}
-	err := r.src.rows(r.checkNames, func(reused *tableRow) error {
+	err := r.operationRows(func(reused *tableRow) error {
 		row := *reused
 		position++
 		row.position = position
@@ -61,6 +61,53 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 		err = visit(requests[i])
 	}
 	return err
+}
+
+// operationRows calls visit with each row of the file, except for the other messages of a log, which name no operation.
+// skip= must list those by their type, which is empty if they have none.
+func (r *tableReader) operationRows(visit func(*tableRow) error) error {
+	maySkip := r.m.words["skip"] != nil
+	isNameless := func(row *tableRow) bool { return r.m.columns["f"] != nil && r.firstText(row, "f", "steps") == "" }
+	return r.src.rows(r.checkNames, func(row *tableRow) error {
+		if maySkip && isNameless(row) && r.m.word(r.firstText(row, "type", "direction"), "skip") != "" {
+			r.skipRow(row)
+			return nil
+		}
+		err := visit(row)
+		if err != nil && err != errEnough && isNameless(row) && r.firstText(row, "type", "direction") == "" {
+			return r.fail(cell{line: int(row.line)}, "f", "the row names no operation; if such rows are other "+
+				"messages of the log, leave them out with an empty skip= in the mapping")
+		}
+		return err
+	})
+}
+
+// firstText returns the text of the first cell that a row fills for any of the names, or "".
+func (r *tableReader) firstText(row *tableRow, names ...string) string {
+	for _, name := range names {
+		for _, c := range r.m.columns[name] {
+			c, _ = c.ofAnswer()
+			if found, _ := row.find(c); found.text != "" { // a cell with an error is filled too
+				return found.text
+			}
+		}
+	}
+	return ""
+}
+
+// skipRow counts a row that names no operation, and warns if it may be what is left of one.
+func (r *tableReader) skipRow(row *tableRow) {
+	if row.line <= r.lastSkipped {
+		return // the table is read several times
+	}
+	r.lastSkipped = row.line
+	r.rep.skip(row.line, "no "+r.m.joined("f"))
+	mayBeCutOff := !r.src.isTable && row.line == r.src.line(len(r.src.text)) // JSON would be malformed
+	hasTimes := r.firstText(row, "invoke") != "" && r.firstText(row, "return", "took") != "" && r.m.columns["pair"] == nil
+	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" {
+		r.warnOnce("skip", r.rep.warnEitherWay, "skip= leaves out line %d, which may be an operation that lacks its "+
+			"name or was cut off; complete or remove that line", row.line)
+	}
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

@@ -140,17 +140,9 @@ func (r *tableReader) findResolution() {
 	}
 	h := r.x.h
 	resolution := r.resolution()
-	var answered, shorter int
-	for i := range h.Len() {
-		if h.Outcome(i) == history.Info {
-			continue
-		}
-		answered++
-		if h.Return(i)-h.Invoke(i) < resolution {
-			shorter++
-		}
-	}
-	mostAreShorter := 2*shorter > answered
+	answered := algo.Filter(algo.Identity(h.Len()), func(i int32) bool { return h.Outcome(int(i)) != history.Info })
+	shorter := algo.Count(answered, func(i int32) bool { return h.Return(int(i))-h.Invoke(int(i)) < resolution })
+	mostAreShorter := 2*shorter > len(answered)
 	hasFinerLatencies := r.took.grid.step%resolution != 0
 	if !mostAreShorter && !hasFinerLatencies {
 		return
@@ -170,30 +162,17 @@ func (r *tableReader) findResolution() {
 
 // sequences returns the rows of each process that has a name, in the order of the file. In a log of statements, it
 // goes by the id of the transaction too, where the process is unknown or asynchronous.
-func (r *tableReader) sequences() (sequences [][]int32) {
-	type owner struct {
-		process int
-		txn     history.Value
-	}
-	indexes := map[owner]int{}
-	for i := range r.x.h.Len() {
-		who := owner{process: r.x.h.Process(i)}
-		isNamed := r.x.names[who.process] != history.Absent
-		if r.txns != nil && (!isNamed || r.opts.Async) {
+func (r *tableReader) sequences() [][]int32 {
+	type owner struct{ process, txn history.Value }
+	ownerOf := func(i int32) owner {
+		who := owner{process: r.x.names[r.x.h.Process(int(i))]}
+		if r.txns != nil && (who.process == history.Absent || r.opts.Async) {
 			who.txn = r.txns.rows[i].id
 		}
-		if !isNamed && who.txn == history.Absent {
-			continue
-		}
-		index, isKnown := indexes[who]
-		if !isKnown {
-			index = len(sequences)
-			indexes[who] = index
-			sequences = append(sequences, nil)
-		}
-		sequences[index] = append(sequences[index], int32(i))
+		return who
 	}
-	return sequences
+	hasOwner := func(i int32) bool { return ownerOf(i) != owner{} }
+	return algo.GroupBy(algo.Filter(algo.Identity(r.x.h.Len()), hasOwner), ownerOf)
 }
 
 // orderCoarseCalls puts the calls of each process one after the other, by their timestamps and then by their rows. It

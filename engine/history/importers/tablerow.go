@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
@@ -38,6 +39,7 @@ type tableRow struct {
 type csvTable struct {
 	r     *csv.Reader
 	above int            // the lines above the header
+	size  int64          // of the text that r reads
 	names []string       // of the columns
 	width int            // how many there are, without unnamed ones at the end
 	found map[string]int // columns that were asked for
@@ -58,8 +60,8 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if s.layout.header != nil {
 		return s.rowsWithoutHeader(check, visit)
 	}
-	if first := strings.TrimLeft(s.text, " \t\r\n"); first == "" || first[0] == '{' || first[0] == '[' ||
-		s.layout.rowsAt != nil {
+	first := strings.TrimLeft(s.text, " \t\r\n")
+	if first == "" || first[0] == '{' || first[0] == '[' || s.layout.rowsAt != nil || jsonAfterText().MatchString(first) {
 		s.isTable = true
 		var row tableRow
 		return s.lazyObjects(func(es []entry, at int) error {
@@ -76,6 +78,10 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	}
 	return s.csvRows(t, visit)
 }
+
+// jsonAfterText matches some lines of text, such as a banner, and then a line that is one JSON object. The cells of a
+// table may be objects too, but would have a separator between them.
+var jsonAfterText = lazyregexp.New(`^(?:[^{}\n]*\n){1,20}\{"(?:[^}\t\n]|\} *[,\]}])*\}?\r?\n`)
 
 // isData reports whether a cell is more than nothing, and than the lines that
 // programs draw in tables.
@@ -107,7 +113,7 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 			if err == nil {
 				return t, nil
 			}
-			if n := len(names) - countBlank(names); n > most || worst == nil && strings.TrimSpace(line) != "" {
+			if n := countNamed(names); n > most || worst == nil && strings.TrimSpace(line) != "" {
 				worst, most = inLine(err, above+1), n
 			}
 		}
@@ -142,23 +148,20 @@ func (s *source) hasColumns(wanted ...string) bool {
 	return t != nil
 }
 
-func countBlank(names []string) int {
-	return algo.Count(names, func(name string) bool { return name == "" })
-}
+// countNamed returns how many of the names of a header are not empty.
+func countNamed(names []string) int { return algo.Count(names, func(n string) bool { return n != "" }) }
 
 // inLine moves an error about the header to the line where it stands.
 func inLine(err error, line int) error {
 	if e, ok := err.(*history.Error); ok {
-		moved := *e
-		moved.Line = line
-		return &moved
+		e.Line = line
 	}
 	return err
 }
 
 // tableAt reads the names of columns at an offset.
 func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {
-	t := &csvTable{r: newCSVReader(s.text[at:], comma), above: above, found: map[string]int{}}
+	t := &csvTable{r: newCSVReader(s.text[at:], comma), size: int64(len(s.text) - at), above: above, found: map[string]int{}}
 	header, err := t.r.Read()
 	if err != nil {
 		return nil, nil, s.csvError(err, above)
@@ -213,6 +216,15 @@ func columnOf(names []string, name string) int {
 	i := slices.IndexFunc(names, alike)
 	if i >= 0 && slices.ContainsFunc(names[i+1:], alike) {
 		return -1
+	}
+	return i
+}
+
+// indexIn returns the index of the column of a CSV table that c names or leads into, or -1.
+func (c column) indexIn(names []string) int {
+	i := -1
+	for n := len(c.parts); n > 0 && i < 0; n-- {
+		i = columnOf(names, strings.Join(c.parts[:n], "."))
 	}
 	return i
 }

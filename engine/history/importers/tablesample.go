@@ -27,7 +27,7 @@ type Sample struct {
 }
 
 // ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,
-// and rows=, header= and unused= of the mapping.
+// and the layout and unused= of the mapping. With an error, the sample is nil unless the file starts like a table.
 func ReadSample(path string, o Options) (*Sample, error) {
 	const firstRows, mostRows, fewTexts = 1000, 10000, 50
 	src, err := open(path, &o)
@@ -40,12 +40,13 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		src.layout = m.layout
 		unused = m.unused
 	}
+	isTable := src.layout.header != nil
 	isHeader := func(names []string) error {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
-		if src.layout.header == nil && (len(names)-countBlank(names) < minColumns ||
-			slices.ContainsFunc(names, isNumber)) {
+		if src.layout.header == nil && (countNamed(names) < minColumns || slices.ContainsFunc(names, isNumber)) {
 			return errNoHeader
 		}
+		isTable = true
 		return nil
 	}
 	sample := &Sample{}
@@ -75,7 +76,13 @@ func ReadSample(path string, o Options) (*Sample, error) {
 			}
 		}
 		if isNew && len(sample.Rows) < mostRows {
-			sample.add(names, values, int(row.line))
+			cells := map[string]history.Value{}
+			for i, name := range names {
+				cells[name] = values[i]
+			}
+			sample.Columns = algo.AppendNew(sample.Columns, names...)
+			sample.Rows = append(sample.Rows, cells)
+			sample.Lines = append(sample.Lines, int(row.line))
 		}
 		return nil
 	})
@@ -84,10 +91,13 @@ func ReadSample(path string, o Options) (*Sample, error) {
 			return sample, nil
 		}
 	}
-	if err != nil {
+	switch {
+	case err == nil:
+		return sample, src.checkUnused(unused, isHeader)
+	case isTable, sample.Total > 0:
 		return sample, err
 	}
-	return sample, src.checkUnused(unused, isHeader)
+	return nil, err
 }
 
 // minColumns is the fewest columns that a text must have to count as a table without a mapping.
@@ -102,17 +112,6 @@ func (s *source) unnamedCells() []string {
 		return nil
 	}
 	return t.names
-}
-
-// add adds a row that has the values in the columns with these names.
-func (s *Sample) add(names []string, values []history.Value, line int) {
-	cells := map[string]history.Value{}
-	for i, name := range names {
-		cells[name] = values[i]
-		s.Columns = algo.AppendNew(s.Columns, name)
-	}
-	s.Rows = append(s.Rows, cells)
-	s.Lines = append(s.Lines, line)
 }
 
 // Time returns a cell as a time or a duration in nanoseconds, and whether it is one. A number counts in the unit given.

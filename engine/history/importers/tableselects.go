@@ -45,7 +45,6 @@ func (r *tableReader) surveyWrites(h *history.Raw) loggedWrites {
 		if f != "update" && f != "update-if" || r.m.declaresPlain(f) {
 			continue
 		}
-		// The values of several input columns have been joined into one list.
 		if isList && severalColumns && w.pairUpdate < 0 {
 			w.pairUpdate = i
 		}
@@ -71,8 +70,7 @@ func isSelectOfKey(h *history.Raw, i int) bool {
 		h.Key(i) != "" && history.ParseLabel(h.Key(i)).Kind() != history.KindObject
 }
 
-// checkSelects refuses a log whose selects cannot be compared with its writes. versionAdvice, here and below, is a
-// text that lists the ways to map an update with a condition.
+// checkSelects refuses a log whose selects cannot be compared with its writes.
 func (r *tableReader) checkSelects(h *history.Raw) error {
 	w := r.surveyWrites(h)
 	versioned := r.versionAt["in"] >= 0

@@ -35,10 +35,8 @@ var errStatements, errNoStatements = errors.New("the rows are statements"), erro
 // tableTxns holds the state for grouping the rows of a log of statements into transactions. Each row has been read
 // as one operation of r.x.h, so a row is identified by its index there.
 type tableTxns struct {
-	rows     []statementRow
-	attempts []*attempt
-	// warned has the statements, such as "update", about which the user has already been warned.
-	warned           map[string]bool
+	rows             []statementRow
+	attempts         []*attempt
 	hasCommit        bool // some row is a commit
 	hasImplicitBegin bool // some transaction has a commit or rollback, but no begin
 	// commitNumber is the result of the first commit that answered with a number.
@@ -108,7 +106,6 @@ func (r *tableReader) statement(row *tableRow, f string) error {
 func (r *tableReader) findAttempts() error {
 	h := r.x.h
 	sessions := make([]*session, len(r.x.names))
-	// Sort the indexes 0, 1, 2, ... of the rows by call time.
 	rows := algo.Identity(h.Len())
 	algo.Sort32StableFunc(rows, func(a, b int32) int { return cmp.Compare(h.Invoke(int(a)), h.Invoke(int(b))) })
 	for _, i := range rows {

@@ -74,8 +74,8 @@ func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out
 	switch {
 	case mapped == evInfo:
 		if notFound && reads {
-			// This keeps the first such line for warnOfUncheckedNotFound.
-			note(&r.uncheckedNotFound, line)
+			r.warnOnce("not found", r.rep.warnMayHide, "the read on line %d found nothing, but its status is mapped to "+
+				"info, so a lost value would pass; map the status with ok= to check it", line)
 		}
 		return mapped, out
 	case notFound && reads:
@@ -91,10 +91,9 @@ func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out
 	case reads && r.m.answerWord(status) != "":
 		return evFail, history.Absent // a refused read has no result
 	case mapped == evFail, reads:
-		if mapped == evFail && operation.HasOutput && !mayBeTransient && r.uncheckedAnswer == 0 {
-			r.uncheckedAnswer = line
-			r.rep.warnMayHide("the %s on line %d is mapped to fail, so its status %s is not checked; if that is the "+
-				"store's answer about the object, map it with ok=", f, line, orNone(status))
+		if mapped == evFail && operation.HasOutput && !mayBeTransient {
+			r.warnOnce("answer", r.rep.warnMayHide, "the %s on line %d is mapped to fail, so its status %s is not "+
+				"checked; if that is the store's answer about the object, map it with ok=", f, line, orNone(status))
 		}
 		return mapped, out
 	case conditional, operation.kind.ReturnsNoValue(), r.txns != nil,
@@ -165,13 +164,4 @@ func (r *tableReader) unmappedStatus(c cell, name string) error {
 	return r.fail(c, name, "%s is not an outcome; map it with ok= if the store answered, refused= if its answer was "+
 		"no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
 		orNone(c.text))
-}
-
-// warnOfUncheckedNotFound warns if the mapping has made a read that found nothing pending, so that its result is
-// not checked.
-func (r *tableReader) warnOfUncheckedNotFound() {
-	if r.uncheckedNotFound > 0 {
-		r.rep.warnMayHide("the read on line %d found nothing, but its status is mapped to info, so a lost value "+
-			"would pass; map the status with ok= to check it", r.uncheckedNotFound)
-	}
 }

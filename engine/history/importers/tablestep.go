@@ -3,9 +3,7 @@ package importers
 // This file turns one statement of a log into the steps of a transaction, as the transactional models take them.
 // For example, a select of x that returned 5 becomes ["r", x, 5], and an update of x that changed no row becomes
 // ["read-missing", x, null]. tabletxn.go calls stepsOfStatement for each row, and
-// tablegrammar.go interprets results. There, valueRead and rowsRead return what the select of a key or a range
-// found. effectOf says what a writing statement did: it changed its row (effectChanged), changed none (effectNoRow),
-// was refused by a condition (effectRefused), or has no result to tell, and then counts as a write.
+// tablegrammar.go interprets results. A writing statement without a result counts as a write.
 
 import (
 	"cmp"
@@ -198,10 +196,8 @@ func (r *tableReader) effectOfDelete(s loggedStatement) (effect, error) {
 // noteMissingRow tells the user, once for each verb, that a statement which changed no row is taken as evidence
 // that the row was missing. The log does not show whether the statement had a condition that was false instead.
 func (r *tableReader) noteMissingRow(s loggedStatement) {
-	if s.transaction != history.OK || r.txns.warned[s.f] {
-		return
+	if s.transaction == history.OK {
+		r.warnOnce(s.f, r.rep.warnMayAccuse, "the %s on line %d changed no row, which is checked as finding the row "+
+			"missing. %s", s.f, s.at.line, conditionAdvice(s.f))
 	}
-	r.txns.warned[s.f] = true
-	r.rep.warnMayAccuse("the %s on line %d changed no row, which is checked as finding the row missing. %s",
-		s.f, s.at.line, conditionAdvice(s.f))
 }

@@ -3,15 +3,13 @@ package importers
 // This file is the last stage of reading a log of statements. So far each row is an operation of r.x.h.
 // tablesql.go groups the rows into attempts, each of which is one try of a transaction. Here each attempt becomes
 // one operation "txn", whose input and output are lists of steps (rowStep, in tablestep.go).
-//
-// An attempt has the indexes of its rows, whether the first is a begin (begun), and its end: "commit", "abort", or
-// "" for neither. r.txns.outcomeOf says whether it took effect.
 
 import (
 	"cmp"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // joinStatements checks the rows, and replaces r.x by a history with one operation for each attempt.
@@ -24,7 +22,6 @@ func (r *tableReader) joinStatements() error {
 	if err := cmp.Or(r.checkKeys(r.x.h), r.checkRowKeys(), r.checkSelects(r.x.h), r.findAttempts()); err != nil {
 		return err
 	}
-	// Find out whether the writes of this log return the written value, and not a count of rows.
 	r.echoes = writesEcho(r.x.h)
 	joined := &intervals{src: r.src, h: history.NewRaw(len(r.txns.attempts))}
 	for i, a := range r.txns.attempts {
@@ -51,7 +48,6 @@ func (r *tableReader) addAttempt(joined *intervals, a *attempt, op rawOp) {
 	}
 	joined.add(process, op, h.Origins[a.rows[0]].Line)
 	// If the table has no call and return times (noClock), the positions of the rows may have to serve as times.
-	// setRows records those of the first and last row.
 	if r.m.noClock {
 		setRows(&joined.h.Origins[joined.h.Len()-1], a.rows[0], a.rows[len(a.rows)-1])
 	}
@@ -85,7 +81,6 @@ func (r *tableReader) transaction(a *attempt) rawOp {
 		if h.Outcome(i) != history.Info {
 			txn.Return = max(txn.Return, h.Return(i))
 		}
-		// node is the server that the statement was sent to.
 		node, errText, hints := h.Details(i)
 		txn.Node = cmp.Or(txn.Node, node)
 		txn.Error = cmp.Or(txn.Error, errText)
@@ -173,17 +168,13 @@ func setSteps(h *history.Raw, i int, steps []rowStep) {
 // number, as happens when the cells of a column of texts look like numbers.
 func (r *tableReader) checkRowKeys() error {
 	h := r.x.h
-	keys := map[string]bool{}
-	for i := range h.Len() {
-		keys[h.Key(i)] = true
-	}
+	keys := algo.SetOf(algo.Identity(h.Len()), func(i int32) string { return h.Key(int(i)) })
 	for i := range h.Len() {
 		// A read is a scan too if its key, or else its input, is a range, which is written as an object.
 		if h.F(i) != "scan" && (h.F(i) != "read" || !strings.HasPrefix(h.Key(i)+string(h.InLiteral(i)), "{")) {
 			continue
 		}
-		// The output is a list of pairs [key, value]. A Cursor walks its text: Enter moves into a list, More tests
-		// for another element, and Literal or Value reads one.
+		// The output is a list of pairs [key, value].
 		rows := h.OutLiteral(i).Cursor()
 		for ok := rows.Enter(); ok && rows.More(); {
 			row := rows.Literal().Cursor()

@@ -16,7 +16,6 @@ import (
 
 // readTimestamp appends the one timestamp of a row to r.timestamps, if the mapping has such a column.
 func (r *tableReader) readTimestamp(row *tableRow) error {
-	// name is the mapping's name for that column, such as invoke.
 	name := r.m.timestamp
 	if name == "" {
 		return nil
@@ -29,8 +28,19 @@ func (r *tableReader) readTimestamp(row *tableRow) error {
 	return err
 }
 
-// orderByTimestamps sorts the rows in r.x by their timestamps. Rows with equal timestamps keep their order. A
-// table that lists the latest row first is reversed as a whole, ties included.
+// orderByTime returns the indexes of n rows in the order of their times. Rows with equal times keep their order. But
+// many logs list the latest row first, and those are reversed as a whole, ties included.
+func orderByTime(n int, timeOf func(i int32) int64) (order []int32, isReversed bool) {
+	order = algo.Identity(n)
+	if isDescending(algo.Map(order, timeOf)) {
+		slices.Reverse(order)
+		return order, true
+	}
+	algo.Sort32StableFunc(order, func(a, b int32) int { return cmp.Compare(timeOf(a), timeOf(b)) })
+	return order, false
+}
+
+// orderByTimestamps sorts the rows in r.x by their timestamps.
 func (r *tableReader) orderByTimestamps() {
 	if r.m.timestamp == "" {
 		return
@@ -42,13 +52,8 @@ func (r *tableReader) orderByTimestamps() {
 	if slices.IsSorted(r.timestamps) {
 		return
 	}
-	byTime := func(a, b int32) int { return cmp.Compare(r.timestamps[a], r.timestamps[b]) }
-	// order starts as the indexes of the rows, from last to first.
-	order := algo.Identity(len(r.timestamps))
-	slices.Reverse(order)
-	if !slices.IsSortedFunc(order, byTime) {
-		slices.Reverse(order)
-		algo.Sort32StableFunc(order, byTime)
+	order, isReversed := orderByTime(len(r.timestamps), func(i int32) int64 { return r.timestamps[i] })
+	if !isReversed {
 		r.warnIfRowsDisagree()
 	}
 	old := r.x

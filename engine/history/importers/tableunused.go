@@ -4,9 +4,7 @@ package importers
 // user believing that a question about the real column has been answered.
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 )
@@ -45,15 +43,9 @@ func (s *source) checkUnused(unused []column, isHeader func(names []string) erro
 
 // has reports whether a row has a column, even if its cell is empty. In a list, as for steps=, any element may have it.
 func (r *tableRow) has(c column) bool {
-	for n := len(c.parts); n > 0; n-- {
-		found, nested, isColumn := r.column(strings.Join(c.parts[:n], "."))
-		if !isColumn {
-			continue
-		}
-		whole := cmp.Or(nested.Value(), found.v)
-		elements, _ := whole.Elems()
-		hasPath := func(v history.Value) bool { return inside(v.Literal(), c.parts[n:]) != history.Absent }
-		return n == len(c.parts) || hasPath(whole) || slices.ContainsFunc(elements, hasPath)
-	}
-	return false
+	found, err := r.find(c)
+	list, _ := r.cell(c.parts[0])
+	elements, _ := list.v.Elems()
+	hasPath := func(v history.Value) bool { return inside(v.Literal(), c.parts[1:]) != history.Absent }
+	return found.there || err != nil || slices.ContainsFunc(elements, hasPath)
 }

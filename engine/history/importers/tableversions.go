@@ -18,8 +18,8 @@ import (
 var versionColumnName = lazyregexp.New(
 	`^(expected|old|prev|previous|read|if|where|new|next|row|lock)?(version|ver|revision|rev|etag)$`)
 
-// namesVersion reports whether a column has a name such as version, expected_version or etag. statementWords
-// splits the name into words in lower case, so case, underscores and hyphens do not matter.
+// namesVersion reports whether a column has a name such as version, expected_version or etag. Case, underscores
+// and hyphens do not matter.
 func namesVersion(name string) bool {
 	return versionColumnName().MatchString(strings.Join(statementWords(name), ""))
 }
@@ -31,7 +31,6 @@ func (m *Mapping) versionIndex(name string) int {
 	if len(columns) != 2 {
 		return -1
 	}
-	// parts is the path of a column, such as request.version, split at the dots.
 	isVersion := func(c column) bool { return namesVersion(c.parts[len(c.parts)-1]) }
 	switch {
 	case isVersion(columns[0]) == isVersion(columns[1]):
@@ -46,22 +45,14 @@ func (m *Mapping) versionIndex(name string) int {
 func (m *Mapping) declaresPlain(verb string) bool { return m.ops[verb] == verb }
 
 // filledVersionColumn returns the name of a column, mapped or not, in which the row has a version, or else "".
-func (row *tableRow) filledVersionColumn() string {
-	// The row is a JSON object, and not a row of CSV.
-	if row.table == nil {
-		for _, field := range row.fields {
-			if namesVersion(field.key) && orNull(field.val()) != history.Null {
-				return field.key
-			}
+func (row *tableRow) filledVersionColumn() (column string) {
+	row.eachCell(func(name string, v history.Value) bool {
+		if column == "" && namesVersion(name) && !strings.EqualFold(v.Label(), "null") {
+			column = name
 		}
-		return ""
-	}
-	for i, name := range row.table.names[:min(len(row.table.names), len(row.cells))] {
-		if text := row.cells[i].text; text != "" && !strings.EqualFold(text, "null") && namesVersion(name) {
-			return name
-		}
-	}
-	return ""
+		return false
+	})
+	return column
 }
 
 // saysNoRow reports whether the result of a statement says that it changed no row.
@@ -88,13 +79,9 @@ func (r *tableReader) withCondition(row *tableRow, f string) string {
 		return f
 	}
 	conditional := f + "-if"
-	// warned has the names of the statements that the user has been warned about.
-	if !r.txns.warned[conditional] {
-		r.txns.warned[conditional] = true
-		r.rep.warnMayHide("the %s on line %d changed no row and has a version in the column %s, so it is taken as "+
-			"refused, which is not checked. Add op.%s=%s to the mapping to confirm that, or op.%s=%s if it had no "+
-			"condition and so found the row missing", f, row.line, column, f, conditional, f, f)
-	}
+	r.warnOnce(conditional, r.rep.warnMayHide, "the %s on line %d changed no row and has a version in the column %s, so "+
+		"it is taken as refused, which is not checked. Add op.%s=%s to the mapping to confirm that, or op.%s=%s if it "+
+		"had no condition and so found the row missing", f, row.line, column, f, conditional, f, f)
 	return conditional
 }
 

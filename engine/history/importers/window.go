@@ -49,7 +49,6 @@ func (p *place) openWindow(o *Options) *source {
 	if err != nil {
 		return nil
 	}
-	// The text starts empty, and is then set to the first window.
 	src := newSource(p.path, "", o)
 	src.window = &window{file: file, size: info.Size(), buf: make([]byte, size), margin: size / 16}
 	src.text, err = src.window.read()

@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/testkit/effort"
@@ -127,7 +128,7 @@ func (e example) ask(t *testing.T, answers []string) string {
 func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
 	effort.Slow(t)
 	eachExample(t, func(t *testing.T, e example) {
-		var answers []string
+		answers := algo.Filter(e.knows, func(known string) bool { return known == "--level=read-your-writes" }) // unasked
 		message := e.ask(t, answers)
 		for !command.MatchString(message) {
 			offered := offers(question.FindString(message))
@@ -391,5 +392,49 @@ func TestTheNumberOfATrialIsNotProposedAsTheValue(t *testing.T) {
 	}
 	if message := e.ask(t, nil); !strings.Contains(message, "no column seems to hold the value") {
 		t.Error(message)
+	}
+}
+
+func TestAValueThatNeverChangesIsNotOffered(t *testing.T) {
+	const log = "NAME,client,op,key,seq,start,end\n7,a,put,k,1,0,1\n7,a,put,k,2,2,3\n7,a,get,k,1,4,5\n" +
+		"8,a,put,j,1,6,7\n"
+	for _, c := range []struct{ name, answers, want string }{
+		{"payload", "", "payload never changes within a key"},
+		{"payload", "unused=seq", "payload never changes within a key"},
+		{"trial", "in.put=seq", "Either out.get=seq"},
+		{"trial", "in.put=seq out.get=seq", "unused=trial"},
+	} {
+		message := exampleOf(t, strings.Replace(log, "NAME", c.name, 1)).ask(t, strings.Fields(c.answers))
+		if !strings.Contains(message, c.want) || regexp.MustCompile(`(in|out)\.\w+=`+c.name).MatchString(message) {
+			t.Errorf("%v: got\n%s", c, message)
+		}
+	}
+}
+
+func TestARowThatMayBeCutOffGetsNoProposal(t *testing.T) {
+	const rows = "op=put key=k value=1 start=0 end=1\nop=get key=k value=1 start=2 end=3\n"
+	for log, want := range map[string]string{
+		rows + "op=get key=k val":                 "line 3 has no start",
+		"op,key,value,start,end,error\nput,k,1,0": "may have been cut off",
+	} {
+		if message := exampleOf(t, log).ask(t, nil); !strings.Contains(message, want) || command.MatchString(message) {
+			t.Errorf("want %q and no command in\n%s", want, message)
+		}
+	}
+}
+
+func TestRequestsThatEachThreadCounts(t *testing.T) {
+	const log = "host,thread,request_id,op,key,amount,result,start_ms,end_ms\n" +
+		"a,1,1,incr,n,1,1,0,5\na,2,1,incr,n,1,2,1,8\nb,1,1,incr,n,1,3,9,10\nb,1,2,get,n,,READ,20,22\n"
+	const answer = "request=thread+host+request_id"
+	for read, want := range map[string]spec.Kind{"3": spec.Consistent, "2": spec.Violation} {
+		e := exampleOf(t, strings.Replace(log, "READ", read, 1))
+		if message := e.ask(t, nil); !strings.Contains(message, "each client has ids of its own ("+answer) {
+			t.Fatal(message)
+		}
+		flags := command.FindString(e.ask(t, []string{answer, "--init=null"}))
+		if r, err := pipeline.File(t.Context(), e.path, optionsOf(flagsIn(flags))); err != nil || r.Kind != want {
+			t.Errorf("got %v, %v; want %v with%s", r.Kind, err, want, flags)
+		}
 	}
 }

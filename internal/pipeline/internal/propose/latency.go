@@ -113,9 +113,7 @@ func (t *table) mostlyRises(column string) bool {
 	var previous int64
 	for _, r := range rows {
 		length, _ := t.timeOf(r, column, "ms")
-		if length < previous {
-			falls++
-		}
+		falls += algo.OneIf(length < previous)
 		previous = length
 	}
 	return 4*falls < len(rows)

@@ -108,12 +108,13 @@ func (t *table) askAbout(op *operation, column string) string {
 	for _, role := range []string{"in", "out", "if", "outcome", "f"} {
 		// An option has only a few texts, and is no result.
 		mayBeOption := !op.hasOptions && !isResult(column) && !t.isSQL && len(texts(op.rows, column)) <= 3
-		if !t.stated.has(role+"."+op.name) && (role != "f" || mayBeOption) {
+		testsNothing := (role == "in" || role == "out") && op.is("get put") && t.hidesWrites(op, column)
+		if !t.stated.has(role+"."+op.name) && (role != "f" || mayBeOption) && !testsNothing {
 			answers = append(answers, assignment(role+"."+op.name, "", []string{column}))
 		}
 	}
 	if id, retry := t.asRequestID(op, column); retry != nil && t.mayJoinRetries() {
-		answers = append(answers, assignment("request", "+", id))
+		answers = algo.AppendNew(answers, assignment("request", "+", t.withClient(op, column)), assignment("request", "+", id))
 	}
 	aboutHint := ""
 	if hint := t.asHint(op, column); hint != "" {

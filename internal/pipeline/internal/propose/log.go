@@ -29,16 +29,15 @@ type Log struct {
 // readFile returns the log at path, or nil if the file is no table. o.Map may be a part of a mapping.
 func readFile(path string, o importers.Options) *Log {
 	l := &Log{stated: parseStated(o.Map)}
-	o.Map = l.stated.only("header").String()
+	o.Map = l.stated.only("header", "optional").String()
 	var err error
 	l.sample, err = importers.ReadSample(path, o)
 	switch {
-	case err != nil && l.stated.has("header"): // so the user says that it is a table
-		l.sample = &importers.Sample{}
+	case l.sample == nil:
+		return nil
+	case err != nil:
 		l.question = deadEnd{err}
 		return l
-	case err != nil:
-		return nil
 	case l.sample.Unnamed != nil:
 		l.question = askForHeader(l.sample.Unnamed)
 		return l
@@ -47,7 +46,7 @@ func readFile(path string, o importers.Options) *Log {
 	case l.sample.Total == 1:
 		l.question = l.findListOfRows()
 	}
-	if more := l.stated.only("header", "rows", "unused").String(); l.question == nil && more != o.Map {
+	if more := l.stated.only("header", "optional", "rows", "unused").String(); l.question == nil && more != o.Map {
 		o.Map = more
 		l.question = l.readAgain(path, o)
 	}

@@ -30,6 +30,28 @@ func (t *table) namesOperations(column string) bool {
 	})) >= len(t.rows)
 }
 
+// skipOtherRows leaves out the other messages of a log. They fill no column that may name an operation or its call.
+func (t *table) skipOtherRows() error {
+	marks := algo.Filter(t.freeInAll(), func(c string) bool {
+		filled := &table{rows: filling(t.rows, c)}
+		calls := algo.Filter(filled.rows, func(r *row) bool { return isCall(r.text(c)) })
+		isType := 3*len(calls) > len(filled.rows) && !anyNamed(columnsOf(calls), endWords+" "+tookWords)
+		mayName := named(c, operationWords) && !namesRequest(c) || filled.namesOperations(c)
+		return isType || mayName && !isResult(c) && !t.stated.has("f")
+	})
+	marks = slices.Concat(marks, t.stated.columns("f"), t.stated.columns("type"), t.stated.columns("statement"))
+	operations := algo.Filter(t.rows, func(r *row) bool {
+		return slices.ContainsFunc(marks, func(c string) bool { return r.has(strings.TrimSuffix(c, ".0")) })
+	})
+	if len(operations) > 0 && len(operations) < len(t.rows) {
+		remark(&t.out.Notes, "The empty skip= leaves out the rows that name no operation, as on line %v.",
+			algo.Minus(t.rows, operations)[0].line)
+		t.assignWords("skip", "")
+		t.rows = operations
+	}
+	return nil
+}
+
 // findOperationColumn sets t.f, and takes its cells apart if they have arguments.
 func (t *table) findOperationColumn() error {
 	isNamed := func(c string) bool { return named(c, operationWords) }
@@ -186,7 +208,7 @@ func groupByName(rows []*row) (operations []*operation) {
 
 // verbIn returns the verb that an operation has in a family, or "". The user may have renamed it or left it out.
 func (t *table) verbIn(f family, op *operation) string {
-	if slices.ContainsFunc(t.stated.words("skip"), func(name string) bool { return strings.EqualFold(name, op.name) }) {
+	if t.stated.skips(op.name) {
 		return "skip"
 	}
 	if f == custom {

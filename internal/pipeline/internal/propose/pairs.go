@@ -120,16 +120,11 @@ func (t *table) onlyPairs(column string) bool {
 }
 
 // reusesPairing reports whether two requests have the same cells in the columns that pair the rows.
-func (t *table) reusesPairing() bool {
-	names := map[string]bool{}
-	for _, r := range t.rows {
-		names[r.pairName(t.pairing)] = true
-	}
-	return len(names) < len(t.rows)
-}
+func (t *table) reusesPairing() bool { return t.countNames(t.pairing) < len(t.rows) }
 
-// pairName returns the text that a request shares with its response, if the columns id pair them.
-func (r *row) pairName(id []string) string { return r.line.path + phrase.Join(id, "\n", r.text) }
+// nameBy returns the cells of a row in the columns id, as one text. Each file of --together has clients and requests of
+// its own, even if they have the same names.
+func (r *row) nameBy(id []string) string { return r.line.path + phrase.Join(id, "\n", r.text) }
 
 // findPairing returns the columns by which every response follows exactly one open request, or nil. These are an id, an
 // id that is unique only within its client, or the client alone.
@@ -156,9 +151,9 @@ func (t *table) findPairing(direction string, isRequest func(*row) bool) []strin
 func (t *table) pairsBy(isRequest func(*row) bool, id []string) map[*row]*row {
 	pairs := map[*row]*row{}
 	waiting := map[string]*row{}
-	isComplete := len(t.rows) == t.sample.Total
+	isComplete := len(t.sample.Rows) == t.sample.Total
 	for _, r := range t.rows {
-		name := r.pairName(id)
+		name := r.nameBy(id)
 		switch {
 		case isRequest(r) && waiting[name] != nil && isComplete && !named(id[len(id)-1], processWords) &&
 			!t.stated.has("pair"):

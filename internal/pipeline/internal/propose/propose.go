@@ -121,10 +121,11 @@ func nextAnswers(made []Choice) []int {
 // draft gives the cells their roles. Each step takes cells that the later ones then leave alone.
 func (t *table) draft() error {
 	for _, step := range []func() error{
-		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.setStatedRoles,
-		t.findProcess, t.takeStatedRequest, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles,
-		t.readStatuses, t.findVersions, t.doubtVerbs, t.chooseModel, t.chooseInitialValue, t.askForHints,
-		t.askAboutRetries, t.findNode, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
+		t.takeStatedColumns, t.skipOtherRows, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows,
+		t.setStatedRoles, t.findProcess, t.takeStatedRequest, t.findKeys, t.findConditions, t.findValues,
+		t.findOtherRoles, t.readStatuses, t.findVersions, t.doubtVerbs, t.chooseModel, t.chooseInitialValue,
+		t.askForHints, t.askAboutRetries, t.doubtFixedValues, t.findNode, t.accountForLeftovers, t.assignOperations,
+		t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -218,8 +219,12 @@ func (t *table) assign(name string, columns ...string) {
 	}
 }
 
-// take is assign for a role that is the same in all rows. The columns can then have no other.
+// take is assign for a role that is the same in all rows. The columns can then have no other. A join that the
+// user has stated is taken whole.
 func (t *table) take(name string, columns ...string) {
+	if stated := t.stated.columns(name); len(stated) > 1 && columns[0] != "" {
+		columns = stated
+	}
 	t.assign(name, columns...)
 	for _, column := range columns {
 		t.taken[column] = true

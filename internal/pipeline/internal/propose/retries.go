@@ -60,8 +60,13 @@ func (t *table) askAboutRetries() error {
 			question := fmt.Sprintf("Does the store recognize a retry by %s, and apply the request only once?", column)
 			no := "no (" + inMap("unused", column) + ")"
 			yes := "yes (" + inMap("request", id...) + ")"
+			if own := t.withClient(op, column); t.countNames(own) > t.countNames(id) {
+				yes = "yes, and each client has ids of its own (" + inMap("request", own...) + "), or yes, and all " +
+					"clients share their ids (" + inMap("request", id...) + ")"
+			}
 			if retry != nil {
-				return fmt.Errorf("line %v repeats an earlier request. %s Either %s, or %s", retry.line, question, yes, no)
+				return fmt.Errorf("line %v has the %s of an earlier request. %s Either %s, or %s", retry.line, column,
+					question, yes, no)
 			}
 			// The retries may be among the rows that the sample lacks, which a check of both readings finds out.
 			if len(t.sample.Rows) < t.sample.Total && t.choose(question, no, yes) == 1 {
@@ -76,12 +81,18 @@ func (t *table) askAboutRetries() error {
 // asRequestID returns the column, alone or with the client, if rows that agree in that are always the same call. retry
 // is the first row that repeats a call other than a get, or nil.
 func (t *table) asRequestID(op *operation, column string) (id []string, retry *row) {
-	for _, id := range [][]string{{column}, append(slices.Clone(op.columns["process"]), column)} {
+	for _, id := range [][]string{{column}, t.withClient(op, column)} {
 		if retry, isID := t.firstRetry(id); isID {
 			return id, retry
 		}
 	}
 	return nil, nil
+}
+
+// withClient returns a column behind all those that may name the client, for ids that each client counts by itself.
+func (t *table) withClient(op *operation, column string) []string {
+	id := algo.AppendNew(slices.Clone(op.columns["process"]), algo.Filter(t.free(op), t.mayNameClient)...)
+	return algo.AppendNew(id, column)
 }
 
 func (t *table) firstRetry(id []string) (retry *row, isID bool) {

@@ -5,6 +5,7 @@ package propose
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -75,6 +76,11 @@ func (s stated) words(name string) []string   { return s.split(name, '|') }
 // one returns the column or the word that is assigned to a name, or "".
 func (s stated) one(name string) string { return cmp.Or(s.columns(name)...) }
 
+// skips reports whether the user has left out the operation with this name.
+func (s stated) skips(name string) bool {
+	return slices.ContainsFunc(s.words("skip"), func(word string) bool { return strings.EqualFold(word, name) })
+}
+
 // hasRole reports whether the user has named a column as a time, or for one of the roles.
 func (s stated) hasRole(column string) bool {
 	named := s.only(append([]string{"invoke", "return", "took", "time", "outcome", "request"}, roles...)...)
@@ -103,7 +109,7 @@ func (t *table) takeStatedColumns() error {
 	for _, part := range t.stated {
 		base, _, _ := strings.Cut(part.name, ".")
 		if slices.Contains([]string{"node", "hint", "found", "if-absent"}, base) {
-			t.taken[logtext.Unescape(part.value)] = true
+			maps.Copy(t.taken, algo.Set(t.stated.columns(part.name)))
 		}
 	}
 	return nil

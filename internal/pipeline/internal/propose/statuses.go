@@ -53,6 +53,9 @@ func (t *table) askForResult(op *operation) error {
 	if len(candidates) == 0 {
 		return nil
 	}
+	if telling := algo.Filter(candidates, func(c string) bool { return !t.hidesWrites(op, c) }); telling != nil {
+		candidates = telling
+	}
 	return fmt.Errorf("it cannot tell which column holds what %s returned. Either %s, or no %s found anything (%s)",
 		op.name, phrase.Join(candidates, ", or ", func(column string) string { return inMap("out."+op.name, column) }),
 		op.name, inMap("missing."+op.name))

@@ -67,9 +67,10 @@ func (t *table) findTimes() error {
 	}
 	took := t.findLatency(candidates)
 	candidates = algo.Filter(candidates, func(c string) bool { return c != took })
+	kept := algo.Filter(t.rows, func(r *row) bool { return !t.stated.skips(r.name) })
 	first := cmp.Or(t.stated.one("time"), take(wanted{
 		name: "invoke", words: startWords + " " + timeWords,
-		must:   func(c string) bool { return isFull(t.rows, c) && (named(c, startWords) || !named(c, endWords)) },
+		must:   func(c string) bool { return isFull(kept, c) && (named(c, startWords) || !named(c, endWords)) },
 		prefer: []test{not(isOfResponse)},
 	}))
 	isCall := named(first, startWords) || t.stated.has("invoke") || t.stated.has("time")
@@ -88,6 +89,11 @@ func (t *table) findTimes() error {
 		return t.assignTimes(clock, answerPrefix+clock, "")
 	case isIncomplete && (t.given.InOrder || t.wantsWeakerLevel()):
 		return t.useRowOrder("")
+	case first == "" && isIncomplete && anyNamed(candidates, startWords):
+		column := t.pick(candidates, wanted{name: "invoke", words: startWords})
+		r := algo.Minus(kept, filling(kept, column))[0]
+		return fmt.Errorf("line %v has no %s. If the rows of %s are no operations, add %s. Otherwise complete or "+
+			"remove that line", r.line, column, r.name, inMap("skip", r.name))
 	case isIncomplete:
 		return errors.New("no two columns hold the times of the call and the return. Name them with " +
 			"invoke=COLUMN,return=COLUMN in --map, or a latency with took=COLUMN. If calls and returns are separate " +
@@ -288,22 +294,23 @@ func (t *table) findProcess() error {
 	overlapping := ""
 	// Producers and consumers may be named in different columns, but one that all rows fill is likelier.
 	for _, op := range t.checked() {
+		candidates := algo.Filter(t.free(op), func(c string) bool {
+			return named(c, words) && op.sends(c) && !under(c, "version timeout group request count ms key")
+		})
 		isClient := func(c string) bool {
-			if !op.sends(c) || under(c, "version timeout group request count ms key") {
-				return false
-			}
-			second := t.overlapIn(c, t.resolution)
+			second := t.overlapIn([]string{c}, t.resolution)
 			if second != nil && overlapping == "" {
 				overlapping = fmt.Sprintf("the call on line %v overlaps another of the same %s", second.line, c)
 			}
 			return second == nil
 		}
 		if op.column("process") == "" {
-			op.set("process", t.pick(t.free(op), wanted{
+			main := t.pick(candidates, wanted{
 				name: "process", words: words, must: isClient,
 				prefer: []test{func(c string) bool { return isFull(t.rows, c) }},
-			}))
-			t.doubtProcess(op.column("process"))
+			})
+			op.set("process", t.wholeClient(main, candidates)...)
+			t.doubtProcess(op.columns["process"])
 		}
 	}
 	switch {
@@ -319,28 +326,53 @@ func (t *table) findProcess() error {
 	return nil
 }
 
-// doubtProcess notes that a column, which may be "", names the client only if coarse times explain why its calls overlap.
-func (t *table) doubtProcess(column string) {
-	if t.resolution > 0 && column != "" && !t.stated.has("process") && t.overlapIn(column, 0) != nil {
+// mayNameClient reports whether a column may be a part of the name of each client, as a host or a thread is.
+func (t *table) mayNameClient(column string) bool {
+	return named(column, processWords) && !named(column, "node "+scopeWords) && isFull(t.rows, column)
+}
+
+// wholeClient returns those of the candidates that together name the client, or nil. main is one that could name it
+// alone, or "". Another is needed if calls overlap without it. If sessions are checked, it is otherwise a question.
+func (t *table) wholeClient(main string, candidates []string) []string {
+	whole := algo.Filter(candidates, func(c string) bool { return c == main || t.mayNameClient(c) })
+	if main == "" && (whole == nil || t.overlapIn(whole, t.resolution) != nil) {
+		return nil
+	}
+	for _, column := range algo.Minus(whole, []string{main}) {
+		rest := algo.Minus(whole, []string{column})
+		switch {
+		case len(rest) == 0, main == "" && t.overlapIn(rest, t.resolution) != nil:
+		case !t.wantsWeakerLevel(), t.countNames(rest) == t.countNames(whole),
+			t.choose(fmt.Sprintf("Is %s a part of the name of a client?", column),
+				"no ("+inMap("process", rest...)+")", "yes ("+inMap("process", whole...)+")") == 0:
+			whole = rest
+		}
+	}
+	return whole
+}
+
+// countNames returns how many different names the rows have in the columns id.
+func (t *table) countNames(id []string) int {
+	return len(algo.SetOf(t.rows, func(r *row) string { return r.nameBy(id) }))
+}
+
+// doubtProcess notes that the columns id, if any, name the client only if coarse times explain why its calls overlap.
+func (t *table) doubtProcess(id []string) {
+	if t.resolution > 0 && id != nil && !t.stated.has("process") && t.overlapIn(id, 0) != nil {
 		remark(&t.out.MayExcuse, "the times are too coarse to show that each %s makes one call at a time. Either it "+
-			"does (%s), or it may not (%s)", column, inMap("process", column), inMap("unused", column))
+			"does (%s), or it may not (%s)", id[len(id)-1], inMap("process", id...), inMap("unused", id[len(id)-1]))
 	}
 }
 
-// overlapIn returns a call that starts more than slack nanoseconds before an earlier one with the same cell has
-// returned, or nil.
-func (t *table) overlapIn(column string, slack int64) *row {
-	// Each file of --together has clients of its own, even if they have the same names.
-	type client struct {
-		path string
-		name history.Value
-	}
-	rows := filling(t.rows, column)
+// overlapIn returns a call that starts more than slack nanoseconds before an earlier one with the same cells in the
+// columns id has returned, or nil.
+func (t *table) overlapIn(id []string, slack int64) *row {
+	rows := filling(t.rows, id[0])
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
-	lastLine := map[client]place{} // the statements of a transaction may share a line and its times
-	busyUntil := map[client]int64{}
+	lastLine := map[string]place{} // the statements of a transaction may share a line and its times
+	busyUntil := map[string]int64{}
 	for _, r := range rows {
-		who := client{path: r.line.path, name: r.cells[column]}
+		who := r.nameBy(id)
 		if end, isKnown := busyUntil[who]; isKnown && r.start+slack < end && r.line != lastLine[who] {
 			return r
 		}

@@ -107,12 +107,7 @@ func (t *table) isWrittenField(column string) bool {
 // pickValue returns the column with the value that an operation stores or returns, or "". role is in or out. others has
 // the texts on the other side: those that were read if op writes, and the reverse.
 func (t *table) pickValue(op *operation, role string, others []string, fits test) string {
-	// A text that all rows of a key have, such as the number of a trial, is shared by reads and writes whatever it means.
-	// Taken for the value, it would let every read pass. But if each key is written once, there may be nothing else.
-	valuesMustVary := t.writesSomeKeyTwice() || slices.ContainsFunc(t.free(op), not(t.isFixedByKey))
-	isShared := func(c string) bool {
-		return op.hasOneOf(others)(c) && !(t.isFixedByKey(c) && (valuesMustVary || len(texts(t.rows, c)) == 1))
-	}
+	isShared := func(c string) bool { return op.hasOneOf(others)(c) && !t.hidesWrites(op, c) }
 	isOnItsSide := func(c string) bool { return isOfResponse(c) == (role == "out") }
 	isSuggested := func(c string) bool {
 		return isPositional(c) || isInDocument(c) || t.isWrittenField(c) || named(c, requestWords) ||
@@ -134,31 +129,42 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 	})
 }
 
-// writesSomeKeyTwice reports whether two rows store something under one key.
-func (t *table) writesSomeKeyTwice() bool {
-	isWritten := map[string]bool{}
-	for _, op := range t.having(storingVerbs) {
-		for _, r := range op.rows {
-			if isWritten[r.in("key")] {
-				return true
-			}
-			isWritten[r.in("key")] = true
-		}
-	}
-	return false
+func (r *row) key() string { return r.in("key") }
+
+// writesSomeKeyTwice reports whether two of the rows store something under one key.
+func writesSomeKeyTwice(rows []*row) bool {
+	writes := algo.Filter(rows, func(r *row) bool { return r.op.is(storingVerbs) })
+	return len(algo.SetOf(writes, (*row).key)) < len(writes)
 }
 
-// isFixedByKey reports whether all rows fill a column, and those of each key with the same text.
-func (t *table) isFixedByKey(column string) bool {
-	textOf := map[string]string{}
-	for _, r := range t.rows {
-		key := r.in("key")
-		if earlier, isKnown := textOf[key]; isKnown && earlier != r.text(column) {
-			return false
-		}
-		textOf[key] = r.text(column)
+// hidesWrites reports whether all rows of each key have the same text in a column, as with the number of a trial. Taken
+// for the value, it would let every read pass. But if each key is written once, there may be nothing else.
+func (t *table) hidesWrites(op *operation, column string) bool {
+	isFixed := func(c string) bool {
+		return isFull(t.rows, c) && isFixedByKey(t.rows, func(r *row) string { return r.text(c) })
 	}
-	return isFull(t.rows, column)
+	return isFixed(column) && (len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) ||
+		slices.ContainsFunc(t.free(op), not(isFixed)))
+}
+
+// isFixedByKey reports whether no key has two different texts in its rows, apart from empty ones.
+func isFixedByKey(rows []*row, textOf func(*row) string) bool {
+	rows = algo.Filter(rows, func(r *row) bool { return textOf(r) != "" })
+	return algo.All(algo.GroupBy(rows, (*row).key), func(own []*row) bool { return len(algo.SetOf(own, textOf)) == 1 })
+}
+
+// doubtFixedValues returns a question if the guessed values never change while keys are written again. No read could then
+// be stale, whatever the columns are called.
+func (t *table) doubtFixedValues() error {
+	rows := t.rowsOf("get put cas replace swap insert update")
+	answered := algo.Filter(rows, func(r *row) bool { return r.meaning == "ok" || r.meaning == "accepted" })
+	writes := t.having("put cas replace swap insert update")
+	if t.isSQL || !t.has("get") || !writesSomeKeyTwice(answered) || writes[0].stated["in"] || t.stated.has("request") ||
+		!isFixedByKey(rows, func(r *row) string { return cmp.Or(r.in("in"), r.in("out")) }) {
+		return nil
+	}
+	return fmt.Errorf("%s never changes within a key, so as the value it would let every stale read pass. Name the "+
+		"column that tells the writes apart with %s", writes[0].column("in"), inMap("in."+writes[0].name, "COLUMN"))
 }
 
 // findOutput finds the column with what a read returned.

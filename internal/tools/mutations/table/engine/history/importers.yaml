@@ -235,12 +235,24 @@
   test: TestProposedFlagsGiveTheRightVerdict
   package: internal/pipeline
 
-- rule: A value that was written twice cannot stand for a version.
+- rule: A value that was written under two versions cannot stand for either.
   file: tableconditions.go
-  old: 'values[0].Text()}] <= 1'
-  new: 'values[0].Text()}] <= 2'
+  old: 'case writes <= 1,'
+  new: 'case writes <= 2,'
   test: TestNoProposalLeavesOutWhatItCannotCheck
   package: internal/pipeline
+
+- rule: A short row at the end of a file may have been cut off.
+  file: tablecsv.go
+  old: 'case t.r.InputOffset() == t.size && '
+  new: 'case false && '
+  test: TestShortRows
+
+- rule: Different cells give different joined names.
+  file: tablejoins.go
+  old: 'return escapePlus(c.text)'
+  new: 'return c.text'
+  test: TestJoinedNamesDoNotCollide
 
 - rule: "Tables: two spellings of a decimal stay apart."
   file: tabledecimal.go

@@ -1,0 +1,120 @@
+package importers
+
+import (
+	"strings"
+	"testing"
+)
+
+// tableCase is a table, a part of its mapping, and a part of what is read: operations, warnings or an error.
+type tableCase struct{ name, mapping, text, want string }
+
+func checkTableCases(t *testing.T, common string, cases []tableCase) {
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv"})
+			got := ""
+			if err != nil {
+				got = err.Error()
+			} else {
+				got = show(h) + strings.Join(report.MayHide, "\n") + "(end)"
+			}
+			if !strings.Contains(got, c.want) {
+				t.Errorf("got\n%s\nwant %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestJoinedColumns(t *testing.T) {
+	const plus = "a,b,a+b,op,s,e\n1,2,3,put,0,1\n"
+	const times = "invoke=s,return=e,"
+	checkTableCases(t, "f=op", []tableCase{
+		{"three columns", times + "process=a+b+c", "a\tb\tc\top\ts\te\nx\ty\t1\tget\t0\t1\n", "x+y+1 get"},
+		{"logfmt", times + "process=a+b", "a=x b=1 op=get s=0 e=1\n", "x+1 get"},
+		{"for one operation", times + "process.get=a+b", "a,b,op,s,e\nx,1,get,0,1\n", "x+1 get"},
+		{"a node", times + "node=a+b", "a,b,op,s,e\nx,1,get,0,1\n", "x+1"},
+		{"a hint", times + "hint.at=a+b", "a,b,op,s,e\n2,7,get,0,1\n", "at=[2,7]"},
+		{"half a hint", times + "hint.at=a+b", "a,b,op,s,e\n2,,get,0,1\n", "@0..1\n"},
+		{"an error", times + "error=a+b", "a,b,op,s,e\n7,busy,get,0,\n", "error=7 busy"},
+		{"a date and a time", "invoke=d+s,return=d+e",
+			"d,s,e,op\n2020-01-01,10:00:00,10:00:01,get\n2020-01-01,10:00:02,,get\n", "info @2000000000"},
+		{"a column with a plus", times + "process=a+b", plus, "3 put"},
+		{"an input beside such a column", times + "in=a+b", plus, "put([1,2])"},
+		{"an input that is such a column", times + "in=a+b", "a+b,op,s,e\n3,put,0,1\n", "put(3)"},
+		{"such a field in a later row", times + "error=a+b",
+			lines(`{"op":"get","s":0,"e":1}`, `{"op":"get","s":2,"a+b":"x"}`), "error=x"},
+		{"a latency", "invoke=s,took=a+e", plus, "type, found and took cannot join several"},
+		{"a prefix", times + "op.put=list,prefix=a+e", plus, "a prefix cannot be joined"},
+	})
+}
+
+func TestJoinedNamesDoNotCollide(t *testing.T) {
+	names := []string{"a,bc", "ab,c", "a+,b", "a,+b", `a\,+b`, `a\+,b`, "a,", ",a", "3.1,x", "3.10,x"}
+	text := "a,b,op,s,e\n" + strings.Join(names, ",get,0,1\n") + ",get,0,1\n"
+	h, _, err := load(text, Options{Map: "process=a+b,f=op,invoke=s,return=e"})
+	if err != nil || len(h.Processes) != len(names) {
+		t.Errorf("got %v, %v; want %d processes", h, err, len(names))
+	}
+}
+
+func TestShortRows(t *testing.T) {
+	const head = "op,v,s,e,st,note\n"
+	checkTableCases(t, "f=op,in=v,invoke=s,return=e,outcome=st", []tableCase{
+		{"without the user's word", "unit=ns", head + "put,1,0,5\n", "add optional=st to the mapping"},
+		{"with it", "optional=st", head + "put,1,0,5\nput,2,6,7,timeout\n", "put(2) info"},
+		{"a cell that is not optional", "optional=st", head + "put,1,0\n", "-:2: the row has 3 cells"},
+		{"a row that was being written", "optional=st", head + "put,1,0,5", "may have been cut off"},
+		{"no header", "optional=st,header=op+v+s+e+st", "put,1,0,5\nput,2,6,7,timeout\n", "put(2) info"},
+	})
+}
+
+func TestRowsThatAreNoOperations(t *testing.T) {
+	const (
+		times  = "invoke=s,return=e,skip="
+		row    = `{"op":"put","k":"x","s":0,"e":1}` + "\n"
+		logfmt = "op=put k=x s=0 e=1\n"
+		quiet  = "ok @0..1\n(end)"
+	)
+	events := lines(`{"msg":"hi"}`, `{"t":"call","p":1,"op":"put","k":"x","at":0}`, `{"t":"return","p":1,"at":1}`)
+	checkTableCases(t, "f=op,key=k", []tableCase{
+		{"without the user's word", "invoke=s,return=e", row + "done\n", "-:2: the row names no operation; if such"},
+		{"JSON", times, `{"msg":"hi"}` + "\n" + row, quiet},
+		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", quiet},
+		{"damaged JSON", times, row + `"s":2,"e":3}` + "\n", "expected a JSON object"},
+		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, quiet},
+		{"logfmt that was being written", times, logfmt + "level=info o", "skip= leaves out line 2"},
+		{"a row with a key", times, row + `{"k":"x"}`, "skip= leaves out line 2"},
+		{"a row with two times", times, row + `{"s":2,"e":3}`, "skip= leaves out line 2"},
+		{"a return needs no name", "process=p,type=t,time=at,skip=", events, quiet},
+		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events, quiet},
+		{"another type", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, quiet},
+	})
+}
+
+func TestVersionsThatComeBack(t *testing.T) {
+	const (
+		start    = "op,k,v,tag,if,st,s,e\nput,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
+		back     = "put,x,off,a1f,b2e,ok,4,5\n"
+		timeout  = "put,x,off,,,timeout,6,\n"
+		expected = `cas x(["off","on"])`
+		advice   = "add versions=hashes"
+	)
+	counts := strings.NewReplacer("a1f", "1", "b2e", "2").Replace
+	const one = "version=tag,if=if"
+	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,refused=412,invoke=s,return=e", []tableCase{
+		{"every write shows it", one, start + back, expected},
+		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", `cas x(["on","on"])`},
+		{"a refusal and a delete", one, start + back + "put,x,off,,b2e,412,6,7\ndelete,x,,,a1f,ok,8,9\n", expected},
+		{"a timeout beside a hash that came back", one, start + back + timeout, expected},
+		{"a timeout alone", one, start + timeout, advice},
+		{"a timeout, and the user's word", one + ",versions=hashes", start + timeout, expected},
+		{"a count that came back", one, counts(start + "delete,x,,,,ok,4,4\nput,x,off,a1f,,ok,5,5\n" + timeout), advice},
+		{"another key shows that they are no hashes", one,
+			start + back + timeout + "put,y,z,c3,,ok,7,8\nput,y,z,d4,,ok,9,9\n", `"off"; give each write a different value`},
+		{"a value with two versions", one + ",versions=hashes", start + "put,x,off,c3d,,ok,4,5\n", "which write made"},
+		{"a version with two values", one + ",versions=hashes", start + "put,x,dim,a1f,,ok,4,5\n", "stands for two values"},
+		{"a version that no row shows", one, start + "put,x,dim,c3d,d4c,ok,4,5\n", "needs a row with this version"},
+		{"a version of two columns", "version=n+term,if=if_n+if_term", "op,k,v,n,term,if_n,if_term,st,s,e\n" +
+			"put,x,off,1,7,,,ok,0,1\nput,x,on,2,7,1,7,ok,2,3\n", expected},
+	})
+}
