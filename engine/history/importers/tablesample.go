@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Sample is the cells of some rows of a table.
@@ -46,7 +47,8 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		if src.layout.header == nil && (countNamed(names) < minColumns || slices.ContainsFunc(names, isNumber)) {
 			return errNoHeader
 		}
-		isTable = true
+		// Any three words would do for a header that is separated by spaces.
+		isTable = isTable || pick(names, opNames...) != "" || strings.ContainsAny(phrase.FirstLine(src.text), ",\t;|")
 		return nil
 	}
 	sample := &Sample{}

@@ -32,17 +32,25 @@ func (t *table) namesOperations(column string) bool {
 
 // skipOtherRows leaves out the other messages of a log. They fill no column that may name an operation or its call.
 func (t *table) skipOtherRows() error {
-	marks := algo.Filter(t.freeInAll(), func(c string) bool {
-		filled := &table{rows: filling(t.rows, c)}
-		calls := algo.Filter(filled.rows, func(r *row) bool { return isCall(r.text(c)) })
-		isType := 3*len(calls) > len(filled.rows) && !anyNamed(columnsOf(calls), endWords+" "+tookWords)
-		mayName := named(c, operationWords) && !namesRequest(c) || filled.namesOperations(c)
-		return isType || mayName && !isResult(c) && !t.stated.has("f")
+	rowsWith := func(columns []string) []*row {
+		return algo.Filter(t.rows, func(r *row) bool {
+			return slices.ContainsFunc(columns, func(c string) bool { return r.has(strings.TrimSuffix(c, ".0")) })
+		})
+	}
+	names := slices.Concat(t.stated.columns("f"), t.stated.columns("statement"))
+	if names == nil {
+		names = algo.Filter(t.freeInAll(), func(c string) bool {
+			filled := &table{rows: filling(t.rows, c)}
+			return (named(c, operationWords) && !namesRequest(c) || filled.namesOperations(c)) && !isResult(c)
+		})
+	}
+	// A return need not name its operation, but has a type like that of its call.
+	withName := rowsWith(names)
+	types := algo.Filter(t.freeInAll(), func(c string) bool {
+		calls := algo.Filter(withName, func(r *row) bool { return isCall(r.text(c)) })
+		return 3*len(calls) > len(withName) && !anyNamed(columnsOf(calls), endWords+" "+tookWords)
 	})
-	marks = slices.Concat(marks, t.stated.columns("f"), t.stated.columns("type"), t.stated.columns("statement"))
-	operations := algo.Filter(t.rows, func(r *row) bool {
-		return slices.ContainsFunc(marks, func(c string) bool { return r.has(strings.TrimSuffix(c, ".0")) })
-	})
+	operations := rowsWith(slices.Concat(names, types, t.stated.columns("type")))
 	if len(operations) > 0 && len(operations) < len(t.rows) {
 		remark(&t.out.Notes, "The empty skip= leaves out the rows that name no operation, as on line %v.",
 			algo.Minus(t.rows, operations)[0].line)
