@@ -195,12 +195,7 @@ func evidentModel(h *history.Raw) string {
 
 // hasOnly reports whether every operation of h has one of these names.
 func hasOnly(h *history.Raw, names ...string) bool {
-	for i := range h.Len() {
-		if !slices.Contains(names, h.F(i)) {
-			return false
-		}
-	}
-	return true
+	return algo.All(algo.Identity(h.Len()), func(i int32) bool { return slices.Contains(names, h.F(int(i))) })
 }
 
 func isZero(v history.Value) bool { return v == history.String("") || v == history.Int(0) }
