@@ -180,8 +180,9 @@ func (d *document) checkHints(v *history.View, r *order.Rules) error {
 func (d *document) mayOrderByGTIDs(name string) bool {
 	pattern := d.declared.Notations[name]
 	isLikely := slices.Contains([]string{"int-int-int", "skip-skip-int", "skip:int", "skip:skip-int"}, pattern)
-	sortsByIt := d.orderBy != nil && len(d.orderBy.write) == 1 && slices.Contains(d.comparedHints(), name)
-	return pattern == "gtid" || sortsByIt && (isLikely || d.declared.Fields == nil)
+	isGuessed := d.declared.Fields == nil && d.orderBy != nil && slices.Contains(d.comparedHints(), name)
+	hasEpoch := d.orderBy != nil && len(d.orderBy.write) > 1 // another hint may tell the logs apart
+	return pattern == "gtid" || !hasEpoch && (isLikely || isGuessed)
 }
 
 // checkGTIDs returns an error about the first GTID that d cannot compare with the earlier ones of its scope. To compare
@@ -204,7 +205,7 @@ func (d *document) checkGTIDs(v *history.View) error {
 				logs[group] = &gtidLog{highest: id, serverOf: map[int64]int64{}}
 			}
 			typ := d.declared.Notations[name]
-			problem, advice := logs[group].add(id, typ, v.Info[op])
+			problem, advice := logs[group].add(id, typ, v.Info[op], v.Read != nil && v.Read[op])
 			if problem != "" && strings.HasSuffix(typ, "int") {
 				advice += ". If the hint is no GTID, write decimal for the last int of its type"
 			}
@@ -225,7 +226,7 @@ type gtidLog struct {
 }
 
 // add takes the next GTID, whose hint has the given type, and says what is wrong with it, if anything.
-func (l *gtidLog) add(id notation.GTID, typ string, isPending bool) (problem, advice string) {
+func (l *gtidLog) add(id notation.GTID, typ string, isPending, isRead bool) (problem, advice string) {
 	const recordOneLog = "Record only the part for the UUID or domain of the writes. If they have several, as after " +
 		"a failover of MySQL, check each by itself, or pass --oracle none"
 	switch {
@@ -241,6 +242,9 @@ func (l *gtidLog) add(id notation.GTID, typ string, isPending bool) (problem, ad
 		return "is a GTID that cannot be compared with those of the UUID or domain " + l.highest.Log, recordOneLog
 	case isPending: // its number may have gone to another write
 		return "", ""
+	case typ == "" && !isRead && id.Server > l.highest.Server && id.Number < l.highest.Number:
+		return "goes back if it is a GTID, but forward if all its numbers count",
+			"Declare it in an oracle file, as gtid or as int-int-int"
 	case cmp.Or(l.serverOf[id.Number], id.Server) != id.Server && !strings.Contains(typ, "skip"):
 		return fmt.Sprintf("repeats the number of a GTID of server %d, so the log has forked", l.serverOf[id.Number]),
 			"A failover has lost transactions, or two servers took writes. To see what clients lost, pass --oracle none"

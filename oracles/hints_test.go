@@ -433,8 +433,9 @@ func TestGTIDsMustBeInOneLog(t *testing.T) {
 		v := puts(t, fmt.Sprintf(`{"shard":"a","p":%q,"index":%[1]q}`, c.first),
 			fmt.Sprintf(`{"shard":"b","p":%q,"index":%[1]q}`, c.second))
 		oracles := []order.Oracle{loadSpelled(t, spelling{typ: c.typ}, "order_by: p")}
+		oracles = append(oracles, loadSpelled(t, spelling{typ: c.typ}, "hard: [a.p < b.p]"))
 		if c.typ == "gtid" {
-			oracles = append(oracles, appliedIndex().oracle, loadSpelled(t, spelling{typ: c.typ}, "hard: [a.p < b.p]"))
+			oracles = append(oracles, appliedIndex().oracle)
 		}
 		for _, o := range oracles {
 			r, err := apply(o, v)
@@ -446,6 +447,13 @@ func TestGTIDsMustBeInOneLog(t *testing.T) {
 		if (err != nil) != (c.want == noPosition) {
 			t.Errorf("%v, in two shards: got %v", c, err)
 		}
+	}
+}
+
+func TestThreeNumbersAreNotGuessedToBeAGTIDThatGoesBack(t *testing.T) {
+	_, err := apply(appliedIndex().oracle, puts(t, `{"index":"1-1-9"}`, `{"index":"1-2-1"}`))
+	if !strings.Contains(fmt.Sprint(err), "as gtid or as int-int-int") {
+		t.Errorf("got %v", err)
 	}
 }
 
