@@ -214,17 +214,23 @@ func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 		}
 		return visit(es, start)
 	}
-	if r.next() == '[' {
+	mayHaveText := s.isTable && s.layout.rowsAt == nil
+	if r.next() == '[' && (!mayHaveText || jsonStart().MatchString(s.text)) {
 		return cmp.Or(r.list("operations", element), r.expectEnd())
 	}
 	for err == nil && r.next() != 0 {
-		// In a log that is read as a table, a line of text is a row without cells. One with a brace may be damaged JSON.
-		if s.isTable && r.next() != '{' && !strings.ContainsAny(phrase.FirstLine(s.text[r.at:]), "{}") {
-			err = visit(nil, r.at)
-			r.at += len(phrase.FirstLine(s.text[r.at:]))
-		} else {
+		if !mayHaveText || r.next() == '{' {
 			err = element()
+			continue
 		}
+		// In a log that is read as a table, a line of text is a row without cells, unless it may be damaged JSON.
+		line := phrase.FirstLine(s.text[r.at:])
+		braces := strings.Count(line, "{")
+		if braces != strings.Count(line, "}") || braces > 0 && strings.Contains(line, `":`) {
+			return s.errorAt(r.at, "expected a JSON object; if the line is no operation, remove it")
+		}
+		err = visit(nil, r.at)
+		r.at += len(line)
 	}
 	return err
 }

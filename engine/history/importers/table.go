@@ -30,7 +30,8 @@ type tableReader struct {
 	nulls       map[string]cell   // answers that may mean null, by their text
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64             // that of opts, less any resolution that it includes
-	lastSkipped int32             // the line of the latest row that skipRow has counted
+	hasSkipped  bool              // skip= has left out a row that names no operation
+	isRead      bool              // all rows have been read, so skipRow knows all operations
 	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
@@ -186,6 +187,10 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
 func (r *tableReader) warnOfWhatIsLeftOut() {
 	r.warnOfUnmappedConditions()
+	if r.hasSkipped {
+		r.isRead = true
+		_ = r.operationRows(func(*tableRow) error { return nil }) // the table has been read, so there is no error
+	}
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
 	r.warnOfFieldsBesideRows()
@@ -306,7 +311,9 @@ func (r *tableReader) checkSeen() error {
 			continue
 		}
 		text := fmt.Sprintf("no row has %q (mapping %s)", missing[0], r.m.assignment(name))
-		if len(missing) == len(r.m.columns[name]) && !mayBeNowhere(name) {
+		// The columns of an outcome are alternatives, and a run without errors may need only one.
+		hasAlternative := strings.HasPrefix(name, "outcome") && len(missing) < len(r.m.columns[name])
+		if !hasAlternative && !mayBeNowhere(name) {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
 		r.rep.warn("%s", text)
@@ -322,6 +329,9 @@ func (s *source) firstNames() (names []string) {
 			names = append(names, name)
 			return !strings.Contains(name, ".")
 		})
+		if names == nil { // a line of text
+			return nil
+		}
 		return errEnough
 	})
 	return names

@@ -10,7 +10,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
 )
@@ -21,20 +20,16 @@ type keyAnd struct{ key, text string }
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
 // version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values   map[keyAnd][]history.Value // by version: the different values that rows show with it
-	versions map[keyAnd][]string        // by value: the different versions that rows show with it
-	writes   map[keyAnd]int             // by value: the writes that may have stored it
-	shown    map[keyAnd]int             // by value: those of its writes that show their version
-	// hashRepeats says that two writes of one value got the same version, which does not look like a count. changes says
-	// that some value has two versions.
-	hashRepeats, changes bool
+	values    map[keyAnd][]history.Value // by version: the different values that rows show with it
+	versions  map[keyAnd][]string        // by value: the different versions that rows show with it
+	writes    map[keyAnd]int             // by value: the writes that may have stored it
+	shown     map[keyAnd]int             // by value: those of its writes that show their version
+	isStarted map[string]bool            // by key: some row has read or written it
+	// areNoHashes says that some value has two versions.
+	areNoHashes bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
 	startAtZero bool
 }
-
-// countedVersion matches a version such as 7, v7 or W/"7". A count may repeat after a delete, or if a write changes
-// nothing.
-var countedVersion = lazyregexp.New(`^(?i:W/"|v|r|rev-?)?[\d.+]+"?$`)
 
 // operationOf returns the model's name for the operation of a row.
 func (r *tableReader) operationOf(row *tableRow) string {
@@ -69,25 +64,22 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	}
 	known := &d.versions
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
-	known.writes[ofValue] += algo.OneIf(isWrite)
-	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
-	// A write may show only the version that it expects. But if that is a hash in a column of its own, the write kept it.
-	condition, _ := d.get(row, "if")
-	switch {
-	case version.text == "", orNull(value.v) == history.Null:
-		return nil
-	case !isWrite || condition.text != version.text:
-		known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
-		known.startAtZero = known.startAtZero || ofVersion.text == "0"
-	case condition.col == version.col, countedVersion().MatchString(ofVersion.text):
+	// What is read before any write may be the initial value, which counts as written once more.
+	isStored := isWrite || !known.isStarted[ofValue.key]
+	known.isStarted[ofValue.key] = true
+	known.writes[ofValue] += algo.OneIf(isStored)
+	condition, _ := d.get(row, "if") // a write may show the version that it expects, and not the one that it made
+	if version.text == "" || orNull(value.v) == history.Null || isWrite && condition.text == version.text {
 		return nil
 	}
+	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
+	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
+	known.startAtZero = known.startAtZero || ofVersion.text == "0"
 	if len(known.versions[ofValue]) < 2 { // more would tell nothing new
 		known.versions[ofValue] = algo.AppendNew(known.versions[ofValue], ofVersion.text)
 	}
-	known.shown[ofValue] += algo.OneIf(isWrite)
-	known.changes = known.changes || len(known.versions[ofValue]) > 1
-	known.hashRepeats = known.hashRepeats || known.shown[ofValue] > 1 && !countedVersion().MatchString(ofVersion.text)
+	known.shown[ofValue] += algo.OneIf(isStored)
+	known.areNoHashes = known.areNoHashes || len(known.versions[ofValue]) > 1
 	return nil
 }
 
@@ -212,12 +204,13 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 	}
 	known := &d.versions
 	ofValue := keyAnd{key.v.Label(), values[0].Text()}
-	areHashes := d.m.choices["versions"] == "hashes" || known.hashRepeats && !known.changes
-	advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
-	switch writes := known.writes[ofValue]; {
-	case writes <= 1, len(known.versions[ofValue]) == 1 && (known.shown[ofValue] == writes || areHashes):
+	writes := known.writes[ofValue]
+	allGetIt := writes <= 1 || known.shown[ofValue] == writes || d.m.choices["versions"] == "hashes"
+	if allGetIt && len(known.versions[ofValue]) == 1 {
 		return values[0], nil
-	case known.changes:
+	}
+	advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
+	if known.areNoHashes {
 		advice = ""
 	}
 	return history.Absent, d.fail(condition, "if", "the log does not show which write made the version %s, as several "+

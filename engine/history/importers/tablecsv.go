@@ -32,6 +32,10 @@ type csvBlock struct {
 
 // csvRows calls visit with each row after the header.
 func (s *source) csvRows(t *csvTable, visit func(*tableRow) error) error {
+	if optional := s.layout.optional; optional != "" && columnOf(t.names, optional) < 0 {
+		return s.errorOn(int32(t.above+1), "there is no column %q for optional=%s", optional,
+			likely(optional, t.names, "the columns are "))
+	}
 	if len(s.text) < largeTable || runtime.GOMAXPROCS(0) == 1 {
 		return s.csvBlocks(t, 0, blockCells/16, visit)
 	}

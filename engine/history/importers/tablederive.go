@@ -107,6 +107,7 @@ type deriver struct {
 	versions      versionedValues
 	deliveries    map[receipt]delivery
 	inTransaction map[history.Value]bool // by process
+	operations    map[string]bool        // the names in the rows that are not skipped
 	names         map[string]string      // the results of StatementName
 	cells         map[string]cell        // tableRow.derived, which each row takes over from the one before
 }
@@ -142,6 +143,7 @@ func (d *deriver) nameOf(verb string) string {
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
 	d := &deriver{tableReader: r, cells: map[string]cell{}, names: map[string]string{}, deliveries: map[receipt]delivery{}}
 	d.inTransaction = map[history.Value]bool{}
+	d.operations = map[string]bool{}
 	r.deriver = d
 	if r.m.columns["statement"] != nil && r.m.statements == nil {
 		log := &statementLog{schema: logtext.Schema{}, verbs: map[string]bool{}, parsed: map[string]logtext.Statement{}}
@@ -158,7 +160,7 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 	}
 	if r.m.columns["version"] != nil {
 		d.versions = versionedValues{values: map[keyAnd][]history.Value{}, versions: map[keyAnd][]string{},
-			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}}
+			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}, isStarted: map[string]bool{}}
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}
@@ -171,6 +173,7 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 			r.rep.Dropped["the operation "+row.name]++
 			return nil
 		}
+		d.operations[row.name] = true
 		if err := cmp.Or(d.applyReceipt(row), d.applyCondition(row)); err != nil {
 			return err
 		}

@@ -61,14 +61,16 @@ func joinCells(name string, columns []column, cells []cell) cell {
 	// Different cells must give different labels, also if one has a plus or is empty.
 	label := func() string { return phrase.Join(cells, "+", func(c cell) string { return escapePlus(c.text) }) }
 	joined := filled[len(filled)-1]
-	switch base, _, _ := strings.Cut(name, "."); {
+	base, _, _ := strings.Cut(name, ".")
+	// The other parts do not make up for a missing one: a date is no time, and a client is no transaction.
+	needsAllParts := base == "txn" || base == "hint" || slices.Contains(timeColumns, base)
+	needsSomePart := base == "process" || base == "node"
+	switch {
 	case name == "key": // an empty cell keeps its place, or the keys (a, nothing) and (nothing, a) would be one
 		joined.v = history.Array(algo.Map(cells, value)...)
 	case name == "request":
 		return joined.holding(requestID(algo.Map(cells, partOfID)))
-	// The other parts do not make up for a missing one: a date is no time, and a client is no transaction.
-	case (base == "txn" || base == "hint" || slices.Contains(timeColumns, base)) && slices.ContainsFunc(cells, isBlank),
-		(base == "process" || base == "node") && algo.All(cells, isBlank):
+	case needsAllParts && slices.ContainsFunc(cells, isBlank), needsSomePart && algo.All(cells, isBlank):
 		return joined.holding(history.Absent)
 	case base == "process", base == "node", base == "txn", base == "receipt" && len(filled) > 1:
 		return joined.holding(history.String(label()))

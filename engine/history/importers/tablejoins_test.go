@@ -43,6 +43,11 @@ func TestJoinedColumns(t *testing.T) {
 		{"an input that is such a column", times + "in=a+b", "a+b,op,s,e\n3,put,0,1\n", "put(3)"},
 		{"such a field in a later row", times + "error=a+b",
 			lines(`{"op":"get","s":0,"e":1}`, `{"op":"get","s":2,"a+b":"x"}`), "error=x"},
+		{"a misspelt part", times + "process=host+thraed", `{"host":"a","thread":1,"op":"get","s":0,"e":1}`,
+			`no row has "thraed" (mapping process=host+thraed); did you mean "thread"?`},
+		{"the same after a banner", times + "skip=,key=a+thraed", lines("hi", `{"a":1,"thread":1,"op":"get","s":0,"e":1}`),
+			`did you mean "thread"?`},
+		{"an outcome that needs one column", times + "outcome=st+error", `{"st":"ok","op":"get","s":0,"e":1}`, "get() ok"},
 		{"a latency", "invoke=s,took=a+e", plus, "type, found and took cannot join several"},
 		{"a prefix", times + "op.put=list,prefix=a+e", plus, "a prefix cannot be joined"},
 	})
@@ -64,6 +69,7 @@ func TestShortRows(t *testing.T) {
 		{"with it", "optional=st", head + "put,1,0,5\nput,2,6,7,timeout\n", "put(2) info"},
 		{"a cell that is not optional", "optional=st", head + "put,1,0\n", "-:2: the row has 3 cells"},
 		{"a row that was being written", "optional=st", head + "put,1,0,5", "may have been cut off"},
+		{"a misspelt column", "optional=nite", head + "put,1,0,5\n", `no column "nite" for optional=; did you mean "note"?`},
 		{"no header", "optional=st,header=op+v+s+e+st", "put,1,0,5\nput,2,6,7,timeout\n", "put(2) info"},
 	})
 }
@@ -81,6 +87,16 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"JSON", times, `{"msg":"hi"}` + "\n" + row, quiet},
 		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", quiet},
 		{"damaged JSON", times, row + `"s":2,"e":3}` + "\n", "expected a JSON object"},
+		{"a banner in brackets", times, "[INFO] starting\n" + row, quiet},
+		{"a banner with braces", times, "config: {nodes: 3}\n" + row + "panic: run({0x1, 0x2})\n", quiet},
+		{"JSON after a prefix", times, row + `INFO {"e":3}` + "\n", "if the line is no operation, remove it"},
+		{"prose with a comma in logfmt", times, logfmt + "Leader changed, now n2\n" + logfmt, quiet},
+		{"logfmt among JSON", times, row + "op=cas k=x\n", "skip= leaves out line 2"},
+		{"a list on one line", times, `[{"msg":"hi"},{"k":"x"},` + row + "]", "skip= leaves out line 1"},
+		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, "skip= leaves out line 2"},
+		{"the name of a later operation", times, "PUT done, k: x\n" + row, "skip= leaves out line 1"},
+		{"JSON among logfmt", times, logfmt + row + logfmt, "skip= leaves out line 2"},
+		{"prose with only an operation or a key", times, row + "put is slow\nk moved, output follows\n", quiet},
 		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, quiet},
 		{"logfmt that was being written", times, logfmt + "level=info o", "skip= leaves out line 2"},
 		{"a row with a key", times, row + `{"k":"x"}`, "skip= leaves out line 2"},
@@ -91,9 +107,21 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 	})
 }
 
+func TestAHeaderWithTheMappedColumnsMakesATable(t *testing.T) {
+	const object, pairs = `{"seed":1}` + "\n", "a=1 b=2 c=3 d=4"
+	const want = "put() ok @0..1"
+	checkTableCases(t, "f=op,invoke=s,return=e", []tableCase{
+		{"JSON in a cell", "unit=ns", "op,s,e,body\nput,0,1,\"504\n" + strings.Repeat(`{""a"":1}`+"\n", 3) + "\"\n", want},
+		{"JSON below a comment", "unit=ns", "# settings\n" + object + "op,s,e\nput,0,1\n", want},
+		{"JSON as the title", "unit=ns", object + "op,s,e\nput,0,1\n", want},
+		{"pairs in a cell", "unit=ns", "op s e note\nput 0 1 \"" + pairs + "\"\n", want},
+	})
+}
+
 func TestVersionsThatComeBack(t *testing.T) {
 	const (
 		start    = "op,k,v,tag,if,st,s,e\nput,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
+		initial  = "op,k,v,tag,if,st,s,e\nget,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
 		back     = "put,x,off,a1f,b2e,ok,4,5\n"
 		timeout  = "put,x,off,,,timeout,6,\n"
 		expected = `cas x(["off","on"])`
@@ -103,9 +131,15 @@ func TestVersionsThatComeBack(t *testing.T) {
 	const one = "version=tag,if=if"
 	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,refused=412,invoke=s,return=e", []tableCase{
 		{"every write shows it", one, start + back, expected},
-		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", `cas x(["on","on"])`},
+		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", advice},
+		{"the same, and the user's word", one + ",versions=hashes", start + "put,x,on,b2e,b2e,ok,4,5\n",
+			`cas x(["on","on"])`},
+		{"a write that was repeated", one, start + "put,y,z,c3,,ok,4,4\nput,y,z,c3,,ok,5,5\n" + timeout, advice},
+		{"the initial value under a new version", one, initial + "put,x,off,c3d,b2e,ok,4,5\n", "which write made"},
+		{"the initial value after a timeout", one, initial + timeout, advice},
+		{"the initial value under its old version", one, initial + back, expected},
 		{"a refusal and a delete", one, start + back + "put,x,off,,b2e,412,6,7\ndelete,x,,,a1f,ok,8,9\n", expected},
-		{"a timeout beside a hash that came back", one, start + back + timeout, expected},
+		{"a timeout beside a hash that came back", one, start + back + timeout, advice},
 		{"a timeout alone", one, start + timeout, advice},
 		{"a timeout, and the user's word", one + ",versions=hashes", start + timeout, expected},
 		{"a count that came back", one, counts(start + "delete,x,,,,ok,4,4\nput,x,off,a1f,,ok,5,5\n" + timeout), advice},

@@ -14,8 +14,6 @@ import (
 )
 
 var (
-	// logfmtStart matches a line that has a pair before any separator of cells.
-	logfmtStart = lazyregexp.New(`^(?:[^\t,;|=]* )?[\w.@-]+=`)
 	// logfmtLine matches a line with at least three pairs.
 	logfmtLine = lazyregexp.New(`^(?:[^\t,;|=]* )?[\w.@-]+=\S*(?:.* [\w.@-]+=){2}`)
 	// logfmtDate matches a date with a time of day at the start of a text.
@@ -75,24 +73,6 @@ func quotedPrefix(text string) string {
 		}
 	}
 	return ""
-}
-
-// isLogfmt reports whether the text starts with lines of logfmt that are not the title of a CSV table. Not all need to
-// be rows, since other messages may have few pairs or none.
-func (s *source) isLogfmt() bool {
-	count := 0
-	hasRow := false
-	for line := range strings.Lines(strings.TrimLeft(s.text, " \r\n")) {
-		mayBeHeader := strings.ContainsAny(strings.TrimSpace(line), ",\t;|")
-		if mayBeHeader && !logfmtStart().MatchString(line) {
-			return false
-		}
-		hasRow = hasRow || logfmtLine().MatchString(line)
-		if count++; count == titleLines {
-			break
-		}
-	}
-	return hasRow
 }
 
 // looseWord is a word without a name that follows the unquoted value of a field, and so may be a part of that value.

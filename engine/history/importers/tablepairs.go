@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
 // answerPrefix starts the path of a column of the response, as in answer.status.
@@ -95,19 +98,37 @@ func (r *tableReader) firstText(row *tableRow, names ...string) string {
 	return ""
 }
 
-// skipRow counts a row that names no operation, and warns if it may be what is left of one.
+// skipRow notes a row that names no operation. Only once all operations are known, it also counts the row, and warns if
+// it may be what is left of an operation, or one in another notation.
 func (r *tableReader) skipRow(row *tableRow) {
-	if row.line <= r.lastSkipped {
-		return // the table is read several times
+	r.hasSkipped = true
+	if !r.isRead {
+		return
 	}
-	r.lastSkipped = row.line
 	r.rep.skip(row.line, "no "+r.m.joined("f"))
 	mayBeCutOff := !r.src.isTable && row.line == r.src.line(len(r.src.text)) // JSON would be malformed
 	hasTimes := r.firstText(row, "invoke") != "" && r.firstText(row, "return", "took") != "" && r.m.columns["pair"] == nil
-	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" {
+	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" || r.mentionsOperation(row) {
 		r.warnOnce("skip", r.rep.warnEitherWay, "skip= leaves out line %d, which may be an operation that lacks its "+
-			"name or was cut off; complete or remove that line", row.line)
+			"name, was cut off or is in another notation; correct or remove that line", row.line)
 	}
+}
+
+// mentionsOperation reports whether a row has words for an operation or its column, and for the column of a key or time.
+func (r *tableReader) mentionsOperation(row *tableRow) bool {
+	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
+		phrase.Join(row.fields, " ", func(e entry) string { return e.key + " " + e.src })
+	if row.table == nil && row.fields == nil {
+		text = phrase.FirstLine(r.src.text[row.at:])
+	}
+	words := algo.Set(logtext.Words(text))
+	isThere := func(word string) bool { return words[word] }
+	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
+	hasColumn := func(name string) bool {
+		return slices.ContainsFunc(r.m.columns[name], func(c column) bool { return has(c.parts[len(c.parts)-1]) })
+	}
+	return (hasColumn("key") || slices.ContainsFunc(timeColumns, hasColumn)) &&
+		(hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has))
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

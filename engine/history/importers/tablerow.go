@@ -60,8 +60,8 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if s.layout.header != nil {
 		return s.rowsWithoutHeader(check, visit)
 	}
-	first := strings.TrimLeft(s.text, " \t\r\n")
-	if first == "" || first[0] == '{' || first[0] == '[' || s.layout.rowsAt != nil || jsonAfterText().MatchString(first) {
+	isJSON, isLogfmt := s.likelyNotation()
+	if s.layout.rowsAt != nil || isJSON && !s.hasHeader(check) {
 		s.isTable = true
 		var row tableRow
 		return s.lazyObjects(func(es []entry, at int) error {
@@ -69,7 +69,7 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 			return visit(&row)
 		})
 	}
-	if s.isLogfmt() {
+	if isLogfmt && !s.hasHeader(check) {
 		return s.logfmtRows(visit)
 	}
 	t, err := s.header(check)
@@ -79,9 +79,33 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	return s.csvRows(t, visit)
 }
 
-// jsonAfterText matches some lines of text, such as a banner, and then a line that is one JSON object. The cells of a
-// table may be objects too, but would have a separator between them.
-var jsonAfterText = lazyregexp.New(`^(?:[^{}\n]*\n){1,20}\{"(?:[^}\t\n]|\} *[,\]}])*\}?\r?\n`)
+// jsonStart matches a text that is empty, or starts with a JSON object or array. A line such as "[INFO] ready" is neither.
+var jsonStart = lazyregexp.New(`^\s*(?:$|\{|\[\s*(?:$|[{\[\]"]))`)
+
+// headSize is how many bytes at the start of a text are enough to tell its notation.
+const headSize = 1 << 14
+
+// likelyNotation reports whether most of the first lines are JSON or logfmt, and not CSV. Plain prose counts for none.
+func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
+	var objects, pairs, separated int
+	for line := range strings.Lines(s.text[:min(len(s.text), headSize)]) {
+		switch line = strings.TrimSpace(line); {
+		case strings.HasPrefix(line, `{"`):
+			objects++
+		case strings.Contains(line, "=") && logfmtLine().MatchString(line):
+			pairs++
+		case strings.ContainsAny(line, ",\t;|"):
+			separated++
+		}
+	}
+	return jsonStart().MatchString(s.text) || objects >= max(pairs, separated, 1), pairs >= max(separated, 1)
+}
+
+// hasHeader reports whether the text is a CSV table with a header that check accepts.
+func (s *source) hasHeader(check func(names []string) error) bool {
+	t, _ := (&source{text: s.text[:min(len(s.text), headSize)]}).header(check)
+	return t != nil
+}
 
 // isData reports whether a cell is more than nothing, and than the lines that
 // programs draw in tables.
@@ -140,12 +164,8 @@ func (s *source) needColumns(names []string, wanted ...string) error {
 
 // hasColumns reports whether the text is a CSV table with these columns.
 func (s *source) hasColumns(wanted ...string) bool {
-	head := &source{text: s.text[:min(len(s.text), 1<<14)]}
-	if !strings.Contains(strings.ToLower(head.text), strings.ToLower(wanted[0])) {
-		return false
-	}
-	t, _ := head.header(func(names []string) error { return s.needColumns(names, wanted...) })
-	return t != nil
+	return strings.Contains(strings.ToLower(s.text[:min(len(s.text), headSize)]), strings.ToLower(wanted[0])) &&
+		s.hasHeader(func(names []string) error { return s.needColumns(names, wanted...) })
 }
 
 // countNamed returns how many of the names of a header are not empty.

@@ -42,13 +42,16 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		unused = m.unused
 	}
 	isTable := src.layout.header != nil
+	isJSON, isLogfmt := src.likelyNotation()
 	isHeader := func(names []string) error {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
-		if src.layout.header == nil && (countNamed(names) < minColumns || slices.ContainsFunc(names, isNumber)) {
+		// Any three words would do for a header, even those of a banner.
+		namesOperation := pick(names, opNames...) != ""
+		isBanner := (isJSON || isLogfmt) && !namesOperation
+		if src.layout.header == nil && (isBanner || countNamed(names) < minColumns || slices.ContainsFunc(names, isNumber)) {
 			return errNoHeader
 		}
-		// Any three words would do for a header that is separated by spaces.
-		isTable = isTable || pick(names, opNames...) != "" || strings.ContainsAny(phrase.FirstLine(src.text), ",\t;|")
+		isTable = isTable || namesOperation || strings.ContainsAny(phrase.FirstLine(src.text), ",\t;|")
 		return nil
 	}
 	sample := &Sample{}

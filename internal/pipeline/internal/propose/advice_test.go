@@ -438,3 +438,14 @@ func TestRequestsThatEachThreadCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestATrialThatReusesAKeyIsNotOfferedAsTheValue(t *testing.T) {
+	const log = "trial,client,op,key,version,start_ms,end_ms\n1,t,put,k,1,0,4\n1,t,put,k,2,10,14\n1,t,get,k,1,20,23\n" +
+		"2,t,put,k,3,100,104\n2,t,put,k,4,110,114\n2,t,get,k,3,120,123\n"
+	for _, answers := range []string{"", "hint.version=version", "unused=version", "in.put=version"} {
+		message := exampleOf(t, log).ask(t, strings.Fields(answers))
+		if command.MatchString(message) || regexp.MustCompile(`(in|out)\.\w+=trial`).MatchString(message) {
+			t.Errorf("with %q: got\n%s", answers, message)
+		}
+	}
+}

@@ -139,12 +139,30 @@ func writesSomeKeyTwice(rows []*row) bool {
 
 // hidesWrites reports whether all rows of each key have the same text in a column, as with the number of a trial. Taken
 // for the value, it would let every read pass. But if each key is written once, there may be nothing else.
+// A column also hides writes if it lacks a change that the reads show in another.
 func (t *table) hidesWrites(op *operation, column string) bool {
 	isFixed := func(c string) bool {
 		return isFull(t.rows, c) && isFixedByKey(t.rows, func(r *row) string { return r.text(c) })
 	}
-	return isFixed(column) && (len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) ||
-		slices.ContainsFunc(t.free(op), not(isFixed)))
+	return t.lacksChange(column) || isFixed(column) &&
+		(len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) || slices.ContainsFunc(t.free(op), not(isFixed)))
+}
+
+// lacksChange reports whether two consecutive writes of a key have the same text in a column, while another column
+// tells them apart, has no role in the mapping, and has texts that the reads have too.
+func (t *table) lacksChange(column string) bool {
+	writes, reads := t.rowsOf(storingVerbs), t.rowsOf(readingVerbs)
+	rivals := algo.Filter(columnsOf(writes), func(c string) bool {
+		return !slices.Contains(t.mapped, c) && !slices.Contains(writes[0].op.columns["process"], c) &&
+			overlap(texts(writes, c), texts(reads, c)) > 0
+	})
+	latest := map[string]*row{}
+	return slices.ContainsFunc(writes, func(r *row) bool {
+		before := latest[r.key()]
+		latest[r.key()] = r
+		return before != nil && r.text(column) != "" && r.text(column) == before.text(column) &&
+			slices.ContainsFunc(rivals, func(c string) bool { return r.text(c) != before.text(c) })
+	})
 }
 
 // isFixedByKey reports whether no key has two different texts in its rows, apart from empty ones.

@@ -203,8 +203,8 @@
 
 - rule: A mapping to what no row has is refused.
   file: table.go
-  old: 'if len(missing) == len(r.m.columns[name]) && !mayBeNowhere(name) {'
-  new: 'if false {'
+  old: 'if !hasAlternative && !mayBeNowhere(name) {'
+  new: 'if hasAlternative && false {'
   test: TestTablesAreRefusedWithThePlaceAndTheMapping
 
 - rule: A refusal of one operation makes its answer false.
@@ -237,10 +237,16 @@
 
 - rule: A value that was written under two versions cannot stand for either.
   file: tableconditions.go
-  old: 'case writes <= 1,'
-  new: 'case writes <= 2,'
+  old: 'allGetIt && len(known.versions[ofValue]) == 1'
+  new: 'allGetIt || true'
   test: TestNoProposalLeavesOutWhatItCannotCheck
   package: internal/pipeline
+
+- rule: A write that does not show its version may have given the value a new one.
+  file: tableconditions.go
+  old: 'allGetIt := writes <= 1 '
+  new: 'allGetIt := writes <= 2 '
+  test: TestVersionsThatComeBack
 
 - rule: A short row at the end of a file may have been cut off.
   file: tablecsv.go
