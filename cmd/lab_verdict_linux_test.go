@@ -216,24 +216,24 @@ func TestToyVerdicts(t *testing.T) {
 			r.pinyon("check", "runs/latest/history.jsonl").want(0, "the verdict of the whole run .* is vacuous")
 		},
 		"a warning allowed": func(t *testing.T) {
-			r := toy(t, "run --ops 20 --online --level eventual --oracle etcd --require complete --allow custom")
-			r.want(cli.ExitVacuous, "add --allow oracle-unused")
-			r.pinyon("report", "runs/latest", "--allow", "oracle-unused").want(0)
-			r.pinyon("report", "runs/latest", "--allow", "oracle-unusd").want(cli.ExitUsage, "nearest")
-			r.pinyon("run", "runs/latest", "--allow", "oracle-unused").want(0)
+			r := toy(t, "run --ops 20 --online --max-staleness 1h --require complete --allow custom")
+			r.want(cli.ExitVacuous, "add --allow bound-too-long")
+			r.pinyon("report", "runs/latest", "--allow", "bound-too-long").want(0)
+			r.pinyon("report", "runs/latest", "--allow", "bound-too-lng").want(cli.ExitUsage, "nearest")
+			r.pinyon("run", "runs/latest", "--allow", "bound-too-long").want(0)
 			r.pinyon("report", "runs/latest", "--allow", "hint-missing").want(0, "--allow custom")
 		},
 		"a warning allowed in a sweep": func(t *testing.T) {
 			r := toyRun{T: t, dir: t.TempDir()}
-			sweep := strings.Fields("sweep --store kvabd --seeds 1 --duration 300ms --keep-data --level eventual " +
-				"--oracle etcd --require complete")
-			r.pinyon(append(sweep, "--allow=oracle-unused,custom")...).want(0)
+			sweep := strings.Fields("sweep --store kvabd --seeds 1 --duration 300ms --keep-data --max-staleness 1h " +
+				"--require complete")
+			r.pinyon(append(sweep, "--allow=bound-too-long,custom")...).want(0)
 			plan := filepath.Join(r.dir, "sweep", "planned.json") // as after an interrupt
 			must(os.WriteFile(plan, []byte(`{"cases":[{"store":"kvabd","faults":"none","seed":2}]}`), 0o644))
 			sweep = append(sweep, "--seeds=1-2")
-			r.pinyon(sweep...).want(cli.ExitUsage, "made with --allow custom,oracle-unused")
-			r.pinyon(append(sweep, "--allow=custom", "--allow=oracle-unused")...).want(0, "already done")
-			r.pinyon(sweep...).want(cli.ExitVacuous, "add --allow oracle-unused")
+			r.pinyon(sweep...).want(cli.ExitUsage, "made with --allow bound-too-long,custom")
+			r.pinyon(append(sweep, "--allow=custom", "--allow=bound-too-long")...).want(0, "already done")
+			r.pinyon(sweep...).want(cli.ExitVacuous, "add --allow bound-too-long")
 		},
 		"consistent": func(t *testing.T) {
 			toy(t, "run --ops 20").want(0, "!::error|, but").pinyon("check", "runs/latest").want(0, "!own verdict")

@@ -34,7 +34,8 @@ var (
 		"level":         nil, "init": {"unknown", "unknown", "0", "null", "{}"}, "nil-read": {"unknown", "absent"}, "ties": {"precede"}, "order": {"time"},
 		"fail-cas": {"observe"}, "numeric": {"equal"}, "clock-error": {"3ms"}, "strict": {""}, "key": {"x", "y"}, "ignore": {"read,get", "*"},
 		"oracle": {"none", "etcd"}, "require": {"ok > 3", "ok during faults"}, "max-states": {"1", "4"}, "keyed": {"yes"}, "together": {""}, "async": {""},
-		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"}, "max-staleness": {"1", "20ns", "0,1ms"},
+		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"}, "staleness": {""},
+		"max-staleness": {"1", "20ns", "0,1ms"},
 		"allow":           nil, // testdata/script/allow.txtar has its tests
 		"pending-expires": {"5ns", "1ms"},
 		"sessions":        {"client", "process"},
@@ -44,7 +45,7 @@ var (
 		"dry-run": nil, // it gives no verdict to compare
 		"engine":  {"search", "wing-gong", "brute"}, "split": {"never"}, "workers": {"1", "3"}, "fail-fast": {""}, "debug": {""},
 		"budget": {"0", "10m"}, "max-memory": {"8GiB"}, "format": {"native"}, "anomalies": {""}, "explain": {""}, "verbose": {""}, "quiet": {""},
-		"color": {"always"}, "json": {""}, "html": {"OUT"}, "junit": {"OUT"}, "proof": {"OUT"}, "counterexample": {"OUT"}, "staleness": {""},
+		"color": {"always"}, "json": {""}, "html": {"OUT"}, "junit": {"OUT"}, "proof": {"OUT"}, "counterexample": {"OUT"},
 	}
 )
 

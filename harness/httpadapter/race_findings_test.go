@@ -158,10 +158,13 @@ func TestEachConcurrentRoundHasNewConnections(t *testing.T) {
 	type processKey struct{}
 	var processes [2]sync.Mutex
 	var isUsed sync.Map // by the address of a connection
-	var callsOnOldConnections atomic.Int64
+	var hasNewCall sync.Map // by the path of a round's calls
+	var roundsWithTwoNew atomic.Int64
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, isOld := isUsed.LoadOrStore(r.RemoteAddr, true); isOld && strings.HasSuffix(r.URL.Path, "/act") {
-			callsOnOldConnections.Add(1)
+		if _, isOld := isUsed.LoadOrStore(r.RemoteAddr, true); !isOld && strings.HasSuffix(r.URL.Path, "/act") {
+			if _, isSecond := hasNewCall.LoadOrStore(r.URL.Path, true); isSecond {
+				roundsWithTwoNew.Add(1)
+			}
 		}
 		process := r.Context().Value(processKey{}).(*sync.Mutex)
 		process.Lock()
@@ -177,10 +180,9 @@ func TestEachConcurrentRoundHasNewConnections(t *testing.T) {
 	defer server.Close()
 	result, shown := searchRaces(t.Context(), shopFile(), race.Options{}, server.URL)
 	expect(t, shown, "act+act: violation")
-	// Only the first call of a serial round may use the connection of its setup.
-	const roundsOfTrial = 2
-	if calls := int(callsOnOldConnections.Load()); calls > roundsOfTrial+result.Pairs[0].SerialRounds {
-		t.Errorf("%d calls have used an old connection: %s", calls, shown)
+	// A serial round does not count, since its first call uses the connection of its setup.
+	if rounds := int(roundsWithTwoNew.Load()); rounds < result.Pairs[0].Rounds {
+		t.Errorf("only %d rounds had two new connections: %s", rounds, shown)
 	}
 }
 
