@@ -311,9 +311,11 @@ func (r *tableReader) checkSeen() error {
 			continue
 		}
 		text := fmt.Sprintf("no row has %q (mapping %s)", missing[0], r.m.assignment(name))
-		// The columns of an outcome are alternatives, and a run without errors may need only one.
-		hasAlternative := strings.HasPrefix(name, "outcome") && len(missing) < len(r.m.columns[name])
-		if !hasAlternative && !mayBeNowhere(name) {
+		// A run may not need each part of a value or an outcome, as without a cas or an error. But half the name of a
+		// session or a transaction would merge several.
+		field, _, _ := strings.Cut(name, ".")
+		hasEnough := field != "process" && field != "txn" && len(missing) < len(r.m.columns[name])
+		if !hasEnough && !mayBeNowhere(name) {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
 		r.rep.warn("%s", text)

@@ -20,11 +20,10 @@ type keyAnd struct{ key, text string }
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
 // version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values    map[keyAnd][]history.Value // by version: the different values that rows show with it
-	versions  map[keyAnd][]string        // by value: the different versions that rows show with it
-	writes    map[keyAnd]int             // by value: the writes that may have stored it
-	shown     map[keyAnd]int             // by value: those of its writes that show their version
-	isStarted map[string]bool            // by key: some row has read or written it
+	values   map[keyAnd][]history.Value // by version: the different values that rows show with it
+	versions map[keyAnd][]string        // by value: the different versions that rows show with it
+	writes   map[keyAnd]int             // by value: the writes that may have stored it
+	shown    map[keyAnd]int             // by value: those of its writes that show their version
 	// areNoHashes says that some value has two versions.
 	areNoHashes bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
@@ -64,10 +63,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	}
 	known := &d.versions
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
-	// What is read before any write may be the initial value, which counts as written once more.
-	isStored := isWrite || !known.isStarted[ofValue.key]
-	known.isStarted[ofValue.key] = true
-	known.writes[ofValue] += algo.OneIf(isStored)
+	known.writes[ofValue] += algo.OneIf(isWrite)
 	condition, _ := d.get(row, "if") // a write may show the version that it expects, and not the one that it made
 	if version.text == "" || orNull(value.v) == history.Null || isWrite && condition.text == version.text {
 		return nil
@@ -78,7 +74,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	if len(known.versions[ofValue]) < 2 { // more would tell nothing new
 		known.versions[ofValue] = algo.AppendNew(known.versions[ofValue], ofVersion.text)
 	}
-	known.shown[ofValue] += algo.OneIf(isStored)
+	known.shown[ofValue] += algo.OneIf(isWrite)
 	known.areNoHashes = known.areNoHashes || len(known.versions[ofValue]) > 1
 	return nil
 }
@@ -205,8 +201,12 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 	known := &d.versions
 	ofValue := keyAnd{key.v.Label(), values[0].Text()}
 	writes := known.writes[ofValue]
-	allGetIt := writes <= 1 || known.shown[ofValue] == writes || d.m.choices["versions"] == "hashes"
-	if allGetIt && len(known.versions[ofValue]) == 1 {
+	hasOneVersion := len(known.versions[ofValue]) == 1
+	// The initial value counts as stored once more.
+	isInitial := values[0] == d.opts.Initial || values[0] == d.opts.Initial.Get(key.text) ||
+		d.opts.InitialIsUnknown && !hasOneVersion
+	allGetIt := known.shown[ofValue] == writes || d.m.choices["versions"] == "hashes"
+	if writes+algo.OneIf(isInitial) <= 1 || allGetIt && hasOneVersion {
 		return values[0], nil
 	}
 	advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "

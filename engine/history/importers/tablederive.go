@@ -160,7 +160,7 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 	}
 	if r.m.columns["version"] != nil {
 		d.versions = versionedValues{values: map[keyAnd][]history.Value{}, versions: map[keyAnd][]string{},
-			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}, isStarted: map[string]bool{}}
+			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}}
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}

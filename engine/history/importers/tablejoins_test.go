@@ -1,8 +1,11 @@
 package importers
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/engine/history"
 )
 
 // tableCase is a table, a part of its mapping, and a part of what is read: operations, warnings or an error.
@@ -11,7 +14,7 @@ type tableCase struct{ name, mapping, text, want string }
 func checkTableCases(t *testing.T, common string, cases []tableCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv"})
+			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv", Initial: history.String("first")})
 			got := ""
 			if err != nil {
 				got = err.Error()
@@ -45,8 +48,9 @@ func TestJoinedColumns(t *testing.T) {
 			lines(`{"op":"get","s":0,"e":1}`, `{"op":"get","s":2,"a+b":"x"}`), "error=x"},
 		{"a misspelt part", times + "process=host+thraed", `{"host":"a","thread":1,"op":"get","s":0,"e":1}`,
 			`no row has "thraed" (mapping process=host+thraed); did you mean "thread"?`},
-		{"the same after a banner", times + "skip=,key=a+thraed", lines("hi", `{"a":1,"thread":1,"op":"get","s":0,"e":1}`),
+		{"the same after a banner", times + "skip=,process=a+thraed", lines("hi", `{"a":1,"thread":1,"op":"get","s":0,"e":1}`),
 			`did you mean "thread"?`},
+		{"an input that needs one column", times + "in=old+v", `{"v":1,"op":"put","s":0,"e":1}`, "put(1)"},
 		{"an outcome that needs one column", times + "outcome=st+error", `{"st":"ok","op":"get","s":0,"e":1}`, "get() ok"},
 		{"a latency", "invoke=s,took=a+e", plus, "type, found and took cannot join several"},
 		{"a prefix", times + "op.put=list,prefix=a+e", plus, "a prefix cannot be joined"},
@@ -91,6 +95,7 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a banner with braces", times, "config: {nodes: 3}\n" + row + "panic: run({0x1, 0x2})\n", quiet},
 		{"JSON after a prefix", times, row + `INFO {"e":3}` + "\n", "if the line is no operation, remove it"},
 		{"prose with a comma in logfmt", times, logfmt + "Leader changed, now n2\n" + logfmt, quiet},
+		{"more prose with commas than logfmt", times, "Nodes: a, b\nSeed: 1, clients: 4\n" + logfmt, quiet},
 		{"logfmt among JSON", times, row + "op=cas k=x\n", "skip= leaves out line 2"},
 		{"a list on one line", times, `[{"msg":"hi"},{"k":"x"},` + row + "]", "skip= leaves out line 1"},
 		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, "skip= leaves out line 2"},
@@ -121,7 +126,7 @@ func TestAHeaderWithTheMappedColumnsMakesATable(t *testing.T) {
 func TestVersionsThatComeBack(t *testing.T) {
 	const (
 		start    = "op,k,v,tag,if,st,s,e\nput,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
-		initial  = "op,k,v,tag,if,st,s,e\nget,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
+		initial  = "op,k,v,tag,if,st,s,e\nget,x,first,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
 		back     = "put,x,off,a1f,b2e,ok,4,5\n"
 		timeout  = "put,x,off,,,timeout,6,\n"
 		expected = `cas x(["off","on"])`
@@ -135,9 +140,12 @@ func TestVersionsThatComeBack(t *testing.T) {
 		{"the same, and the user's word", one + ",versions=hashes", start + "put,x,on,b2e,b2e,ok,4,5\n",
 			`cas x(["on","on"])`},
 		{"a write that was repeated", one, start + "put,y,z,c3,,ok,4,4\nput,y,z,c3,,ok,5,5\n" + timeout, advice},
-		{"the initial value under a new version", one, initial + "put,x,off,c3d,b2e,ok,4,5\n", "which write made"},
-		{"the initial value after a timeout", one, initial + timeout, advice},
-		{"the initial value under its old version", one, initial + back, expected},
+		{"the initial value under a new version", one, initial + "put,x,first,c3d,b2e,ok,4,5\n", "which write made"},
+		{"the initial value after a timeout", one, initial + "put,x,first,,,timeout,6,\n", advice},
+		{"the initial value under its old version", one, initial + "put,x,first,a1f,b2e,ok,4,5\n", `cas x(["first","on"])`},
+		{"a read that is logged before its write", one,
+			"op,k,v,tag,if,st,s,e\nget,x,off,a1f,,ok,1,2\nput,x,off,,,ok,0,3\nput,x,on,,a1f,ok,4,5\n", expected},
+		{"one write whose version is spelled in two ways", one, start + "get,x,off,W/a1f,,ok,1,2\n", expected},
 		{"a refusal and a delete", one, start + back + "put,x,off,,b2e,412,6,7\ndelete,x,,,a1f,ok,8,9\n", expected},
 		{"a timeout beside a hash that came back", one, start + back + timeout, advice},
 		{"a timeout alone", one, start + timeout, advice},
@@ -151,4 +159,12 @@ func TestVersionsThatComeBack(t *testing.T) {
 		{"a version of two columns", "version=n+term,if=if_n+if_term", "op,k,v,n,term,if_n,if_term,st,s,e\n" +
 			"put,x,off,1,7,,,ok,0,1\nput,x,on,2,7,1,7,ok,2,3\n", expected},
 	})
+}
+
+func TestALineOfLogfmtIsNoHeader(t *testing.T) {
+	const line = `level=info msg="kv operation done" op=put key=k start=0 end=5` + "\n"
+	sample, err := ReadSample("-", Options{Stdin: strings.NewReader(line + line)})
+	if err != nil || sample.Total != 2 || !slices.Contains(sample.Columns, "op") {
+		t.Errorf("got %+v and %v", sample, err)
+	}
 }

@@ -85,7 +85,7 @@ var jsonStart = lazyregexp.New(`^\s*(?:$|\{|\[\s*(?:$|[{\[\]"]))`)
 // headSize is how many bytes at the start of a text are enough to tell its notation.
 const headSize = 1 << 14
 
-// likelyNotation reports whether most of the first lines are JSON or logfmt, and not CSV. Plain prose counts for none.
+// likelyNotation reports whether most of the first lines are JSON or logfmt, and not CSV. Prose counts for none.
 func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
 	var objects, pairs, separated int
 	for line := range strings.Lines(s.text[:min(len(s.text), headSize)]) {
@@ -94,7 +94,7 @@ func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
 			objects++
 		case strings.Contains(line, "=") && logfmtLine().MatchString(line):
 			pairs++
-		case strings.ContainsAny(line, ",\t;|"):
+		case strings.ContainsAny(strings.ReplaceAll(line, ", ", ""), ",\t;|"): // a comma with a space is usually prose
 			separated++
 		}
 	}

@@ -47,7 +47,8 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
 		// Any three words would do for a header, even those of a banner.
 		namesOperation := pick(names, opNames...) != ""
-		isBanner := (isJSON || isLogfmt) && !namesOperation
+		isPair := func(name string) bool { return strings.Contains(name, "=") }
+		isBanner := (isJSON || isLogfmt) && !namesOperation || isLogfmt && slices.ContainsFunc(names, isPair)
 		if src.layout.header == nil && (isBanner || countNamed(names) < minColumns || slices.ContainsFunc(names, isNumber)) {
 			return errNoHeader
 		}

@@ -72,6 +72,8 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		how.Keyed = "no"
 		how.TakesKeyField = true
 	}
+	how.Initial = o.Init
+	how.InitialIsUnknown = o.InitUnknown
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin

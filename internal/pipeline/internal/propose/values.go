@@ -154,7 +154,7 @@ func (t *table) lacksChange(column string) bool {
 	writes, reads := t.rowsOf(storingVerbs), t.rowsOf(readingVerbs)
 	rivals := algo.Filter(columnsOf(writes), func(c string) bool {
 		return !slices.Contains(t.mapped, c) && !slices.Contains(writes[0].op.columns["process"], c) &&
-			overlap(texts(writes, c), texts(reads, c)) > 0
+			!named(c, retryWords) && overlap(texts(writes, c), texts(reads, c)) > 0
 	})
 	latest := map[string]*row{}
 	return slices.ContainsFunc(writes, func(r *row) bool {

@@ -203,8 +203,8 @@
 
 - rule: A mapping to what no row has is refused.
   file: table.go
-  old: 'if !hasAlternative && !mayBeNowhere(name) {'
-  new: 'if hasAlternative && false {'
+  old: 'if !hasEnough && !mayBeNowhere(name) {'
+  new: 'if hasEnough && false {'
   test: TestTablesAreRefusedWithThePlaceAndTheMapping
 
 - rule: A refusal of one operation makes its answer false.
@@ -237,15 +237,15 @@
 
 - rule: A value that was written under two versions cannot stand for either.
   file: tableconditions.go
-  old: 'allGetIt && len(known.versions[ofValue]) == 1'
+  old: 'allGetIt && hasOneVersion'
   new: 'allGetIt || true'
   test: TestNoProposalLeavesOutWhatItCannotCheck
   package: internal/pipeline
 
 - rule: A write that does not show its version may have given the value a new one.
   file: tableconditions.go
-  old: 'allGetIt := writes <= 1 '
-  new: 'allGetIt := writes <= 2 '
+  old: 'algo.OneIf(isInitial) <= 1 '
+  new: 'algo.OneIf(isInitial) <= 2 '
   test: TestVersionsThatComeBack
 
 - rule: A short row at the end of a file may have been cut off.
