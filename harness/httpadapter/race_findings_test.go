@@ -157,7 +157,7 @@ func TestEachConcurrentRoundHasNewConnections(t *testing.T) {
 	s.act = failIfChanged(http.StatusConflict)(s)
 	type processKey struct{}
 	var processes [2]sync.Mutex
-	var isUsed sync.Map // by the address of a connection
+	var isUsed sync.Map     // by the address of a connection
 	var hasNewCall sync.Map // by the path of a round's calls
 	var roundsWithTwoNew atomic.Int64
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
