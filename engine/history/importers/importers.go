@@ -35,9 +35,8 @@ type Options struct {
 	// Model is the name of the built-in model that was chosen, if any. The SQL statements of a table become
 	// operations of kv or versioned-kv if it is one of those.
 	Model string
-	// Initial is the stated value of every key at the start, or an object with that of each, unless InitialIsUnknown.
-	Initial          history.Value
-	InitialIsUnknown bool
+	// Initial is the stated value of every key at the start, or an object with that of each.
+	Initial history.Value
 	// EqualNumbers says that CSV cells such as 1.5 and 1.50 are one number. Otherwise they are never confused.
 	EqualNumbers bool
 	// Vocabulary describes the operations of the model that was chosen. It may be nil.
@@ -45,8 +44,9 @@ type Options struct {
 	// MeasuresTime says that the verdict depends on lengths of time, as with a staleness bound or a clock error.
 	// The unit of a table's times then matters.
 	MeasuresTime bool
-	// RefuseRangeKeys refuses a key that stands for several keys in every format, and not only in tables.
-	RefuseRangeKeys bool
+	// StrictKeys refuses a key that stands for several keys in every format, and not only in tables. It also
+	// refuses a part of a joined key that no row has. A stored proof may be about either.
+	StrictKeys bool
 	// TakesKeyField says that the caller makes keys of the field :key in a Jepsen history, which then needs no warning.
 	TakesKeyField bool
 	// ExactTimes takes the times of a table as they are, however coarse they look; see Report.Resolution.
@@ -202,7 +202,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	src.renameOps(h)
 	h.Header.LiteralKeys = h.Header.LiteralKeys || o.literalKeys
 	// The reader of tables has checked their keys already.
-	if o.RefuseRangeKeys && name != "table" && !h.Header.LiteralKeys {
+	if o.StrictKeys && name != "table" && !h.Header.LiteralKeys {
 		if err := checkKeys(h, keyRules{refuse: h.Errorf}); err != nil {
 			return nil, nil, err
 		}

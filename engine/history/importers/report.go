@@ -40,6 +40,7 @@ type Report struct {
 	BareTime          BareTime        // about a table whose times have no unit
 	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
 	CoarseTimes       string          // the one of Warnings that says that the times cannot order nearby calls, or ""
+	versions          versionedValues // see CheckVersions
 }
 
 // BareTime is the first time in a table that is a plain number without a unit, and was read as nanoseconds. It is zero

@@ -312,9 +312,10 @@ func (r *tableReader) checkSeen() error {
 		}
 		text := fmt.Sprintf("no row has %q (mapping %s)", missing[0], r.m.assignment(name))
 		// A run may not need each part of a value or an outcome, as without a cas or an error. But half the name of a
-		// session or a transaction would merge several.
+		// session, a transaction or a key would merge several.
 		field, _, _ := strings.Cut(name, ".")
-		hasEnough := field != "process" && field != "txn" && len(missing) < len(r.m.columns[name])
+		isName := field == "process" || field == "txn" || field == "key" && r.opts.StrictKeys
+		hasEnough := !isName && len(missing) < len(r.m.columns[name])
 		if !hasEnough && !mayBeNowhere(name) {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}

@@ -20,12 +20,11 @@ type keyAnd struct{ key, text string }
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
 // version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values   map[keyAnd][]history.Value // by version: the different values that rows show with it
-	versions map[keyAnd][]string        // by value: the different versions that rows show with it
-	writes   map[keyAnd]int             // by value: the writes that may have stored it
-	shown    map[keyAnd]int             // by value: those of its writes that show their version
-	// areNoHashes says that some value has two versions.
-	areNoHashes bool
+	values map[keyAnd][]history.Value // by version: the different values that rows show with it
+	stored map[keyAnd]*storedValue    // by value
+	relied []keyAnd                   // the values on which conditions rely
+	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
+	areHashes, areNoHashes bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
 	startAtZero bool
 }
@@ -61,9 +60,16 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	if isWrite {
 		value, _ = d.get(row, "in")
 	}
-	known := &d.versions
+	known := d.versions
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
-	known.writes[ofValue] += algo.OneIf(isWrite)
+	if known.stored[ofValue] == nil {
+		initial := cmp.Or(d.opts.Initial.Get(key.text), d.opts.Initial).FoldNumbers()
+		known.stored[ofValue] = &storedValue{
+			firstWrite: history.Never, firstRead: history.Never, isStatedInitial: orNull(value.v).FoldNumbers() == initial,
+		}
+	}
+	stored := known.stored[ofValue]
+	d.noteCall(stored, row, isWrite)
 	condition, _ := d.get(row, "if") // a write may show the version that it expects, and not the one that it made
 	if version.text == "" || orNull(value.v) == history.Null || isWrite && condition.text == version.text {
 		return nil
@@ -71,11 +77,11 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
 	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
 	known.startAtZero = known.startAtZero || ofVersion.text == "0"
-	if len(known.versions[ofValue]) < 2 { // more would tell nothing new
-		known.versions[ofValue] = algo.AppendNew(known.versions[ofValue], ofVersion.text)
+	if len(stored.versions) < 2 { // more would tell nothing new
+		stored.versions = algo.AppendNew(stored.versions, ofVersion.text)
 	}
-	known.shown[ofValue] += algo.OneIf(isWrite)
-	known.areNoHashes = known.areNoHashes || len(known.versions[ofValue]) > 1
+	stored.shown += algo.OneIf(isWrite)
+	known.areNoHashes = known.areNoHashes || len(stored.versions) > 1
 	return nil
 }
 
@@ -198,23 +204,22 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 		return history.Absent, d.fail(condition, "if", "the version %s stands for two values, %s and %s",
 			orNone(condition.text), orNone(values[0].Text()), orNone(values[1].Text()))
 	}
-	known := &d.versions
+	known := d.versions
 	ofValue := keyAnd{key.v.Label(), values[0].Text()}
-	writes := known.writes[ofValue]
-	hasOneVersion := len(known.versions[ofValue]) == 1
-	// The initial value counts as stored once more.
-	isInitial := values[0] == d.opts.Initial || values[0] == d.opts.Initial.Get(key.text) ||
-		d.opts.InitialIsUnknown && !hasOneVersion
-	allGetIt := known.shown[ofValue] == writes || d.m.choices["versions"] == "hashes"
-	if writes+algo.OneIf(isInitial) <= 1 || allGetIt && hasOneVersion {
-		return values[0], nil
+	stored := known.stored[ofValue]
+	if stored.doubt == nil {
+		advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
+		if known.areNoHashes {
+			advice = ""
+		}
+		stored.doubt = d.fail(condition, "if", "the log does not show which write made the version %s, as several "+
+			"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)
+		known.relied = append(known.relied, ofValue)
 	}
-	advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
-	if known.areNoHashes {
-		advice = ""
+	if stored.isAmbiguous(known.areHashes) {
+		return history.Absent, stored.doubt
 	}
-	return history.Absent, d.fail(condition, "if", "the log does not show which write made the version %s, as several "+
-		"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)
+	return values[0], nil
 }
 
 // warnOfUnmappedConditions warns of a column that the mapping leaves out, although its name suggests a condition and a

@@ -104,7 +104,7 @@ func (m *Mapping) columnsFor(name, operation string) []column {
 // deriver works out the cells of rows.
 type deriver struct {
 	*tableReader
-	versions      versionedValues
+	versions      *versionedValues
 	deliveries    map[receipt]delivery
 	inTransaction map[history.Value]bool // by process
 	operations    map[string]bool        // the names in the rows that are not skipped
@@ -159,8 +159,10 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		}
 	}
 	if r.m.columns["version"] != nil {
-		d.versions = versionedValues{values: map[keyAnd][]history.Value{}, versions: map[keyAnd][]string{},
-			writes: map[keyAnd]int{}, shown: map[keyAnd]int{}}
+		r.rep.versions = versionedValues{values: map[keyAnd][]history.Value{}, stored: map[keyAnd]*storedValue{},
+			areHashes: r.m.choices["versions"] == "hashes"}
+		d.versions = &r.rep.versions
+		defer func() { r.clock, r.took = tableClock{}, tableClock{} }() // the times are read again
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}

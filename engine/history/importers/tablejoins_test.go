@@ -14,7 +14,7 @@ type tableCase struct{ name, mapping, text, want string }
 func checkTableCases(t *testing.T, common string, cases []tableCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv", Initial: history.String("first")})
+			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv", StrictKeys: true, Initial: history.String("first")})
 			got := ""
 			if err != nil {
 				got = err.Error()
@@ -48,7 +48,7 @@ func TestJoinedColumns(t *testing.T) {
 			lines(`{"op":"get","s":0,"e":1}`, `{"op":"get","s":2,"a+b":"x"}`), "error=x"},
 		{"a misspelt part", times + "process=host+thraed", `{"host":"a","thread":1,"op":"get","s":0,"e":1}`,
 			`no row has "thraed" (mapping process=host+thraed); did you mean "thread"?`},
-		{"the same after a banner", times + "skip=,process=a+thraed", lines("hi", `{"a":1,"thread":1,"op":"get","s":0,"e":1}`),
+		{"the same after a banner", times + "skip=,key=a+thraed", lines("hi", `{"a":1,"thread":1,"op":"get","s":0,"e":1}`),
 			`did you mean "thread"?`},
 		{"an input that needs one column", times + "in=old+v", `{"v":1,"op":"put","s":0,"e":1}`, "put(1)"},
 		{"an outcome that needs one column", times + "outcome=st+error", `{"st":"ok","op":"get","s":0,"e":1}`, "get() ok"},
@@ -143,6 +143,10 @@ func TestVersionsThatComeBack(t *testing.T) {
 		{"the initial value under a new version", one, initial + "put,x,first,c3d,b2e,ok,4,5\n", "which write made"},
 		{"the initial value after a timeout", one, initial + "put,x,first,,,timeout,6,\n", advice},
 		{"the initial value under its old version", one, initial + "put,x,first,a1f,b2e,ok,4,5\n", `cas x(["first","on"])`},
+		{"a value that was read before its only write", one,
+			"op,k,v,tag,if,st,s,e\nput,x,on,b2e,a1f,ok,0,9\nget,x,off,a1f,,ok,1,2\nput,x,off,,,ok,10,11\n", advice},
+		{"the stated initial value, read late", one,
+			"op,k,v,tag,if,st,s,e\nput,x,first,,,timeout,0,\nget,x,first,a1f,,ok,1,2\nput,x,on,b2e,a1f,ok,3,4\n", advice},
 		{"a read that is logged before its write", one,
 			"op,k,v,tag,if,st,s,e\nget,x,off,a1f,,ok,1,2\nput,x,off,,,ok,0,3\nput,x,on,,a1f,ok,4,5\n", expected},
 		{"one write whose version is spelled in two ways", one, start + "get,x,off,W/a1f,,ok,1,2\n", expected},
@@ -165,6 +169,13 @@ func TestALineOfLogfmtIsNoHeader(t *testing.T) {
 	const line = `level=info msg="kv operation done" op=put key=k start=0 end=5` + "\n"
 	sample, err := ReadSample("-", Options{Stdin: strings.NewReader(line + line)})
 	if err != nil || sample.Total != 2 || !slices.Contains(sample.Columns, "op") {
+		t.Errorf("got %+v and %v", sample, err)
+	}
+}
+
+func TestOneLineOfLogfmtDoesNotOutvoteATable(t *testing.T) {
+	const text = "time=1 level=info msg=starting\ncall, key, start\nput, k, 0\nget, k, 2\n"
+	if sample, err := ReadSample("-", Options{Stdin: strings.NewReader(text)}); err != nil || sample.Total != 2 {
 		t.Errorf("got %+v and %v", sample, err)
 	}
 }

@@ -87,14 +87,17 @@ const headSize = 1 << 14
 
 // likelyNotation reports whether most of the first lines are JSON or logfmt, and not CSV. Prose counts for none.
 func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
-	var objects, pairs, separated int
+	var objects, pairs, separated, commasAbove int
 	for line := range strings.Lines(s.text[:min(len(s.text), headSize)]) {
+		commas := strings.Count(line, ",")
+		isLikeAbove := commas >= minColumns-1 && commas == commasAbove
+		commasAbove = commas
 		switch line = strings.TrimSpace(line); {
 		case strings.HasPrefix(line, `{"`):
 			objects++
 		case strings.Contains(line, "=") && logfmtLine().MatchString(line):
 			pairs++
-		case strings.ContainsAny(strings.ReplaceAll(line, ", ", ""), ",\t;|"): // a comma with a space is usually prose
+		case isLikeAbove, strings.ContainsAny(strings.ReplaceAll(line, ", ", ""), ",\t;|"): // prose has ", " too
 			separated++
 		}
 	}

@@ -66,14 +66,13 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		how.Model = model.Name
 	}
 	how.Vocabulary = vocabulary(model.Ops)
-	how.RefuseRangeKeys = !o.Verifying
+	how.StrictKeys = !o.Verifying
 	how.MeasuresTime = o.MeasuresTime() && !o.TriesUnits
 	if how.Keyed == settings.KeyedByField { // the values are no pairs, and package interpret moves the field
 		how.Keyed = "no"
 		how.TakesKeyField = true
 	}
 	how.Initial = o.Init
-	how.InitialIsUnknown = o.InitUnknown
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin

@@ -49,6 +49,9 @@ func Files(paths []string, how importers.Options, overridden map[string]bool) (*
 		}
 		logs = append(logs, nodeLog{raw: h, report: rep, name: name})
 	}
+	if err := importers.CheckVersions(algo.Map(logs, func(l nodeLog) *importers.Report { return l.report })); err != nil {
+		return nil, nil, err
+	}
 	return mergeLogs(logs, overridden, sharedName(logs))
 }
 

@@ -122,7 +122,7 @@
 
 - rule: "Tables: a range is no key in any format."
   file: importers.go
-  old: 'if o.RefuseRangeKeys &&'
+  old: 'if o.StrictKeys &&'
   new: 'if false &&'
   test: TestTextFormats
   package: internal/pipeline
@@ -236,16 +236,16 @@
   package: internal/pipeline
 
 - rule: A value that was written under two versions cannot stand for either.
-  file: tableconditions.go
-  old: 'allGetIt && hasOneVersion'
-  new: 'allGetIt || true'
+  file: tablehashes.go
+  old: 'len(s.versions) == 1 && ('
+  new: 'true || ('
   test: TestNoProposalLeavesOutWhatItCannotCheck
   package: internal/pipeline
 
 - rule: A write that does not show its version may have given the value a new one.
-  file: tableconditions.go
-  old: 'algo.OneIf(isInitial) <= 1 '
-  new: 'algo.OneIf(isInitial) <= 2 '
+  file: tablehashes.go
+  old: 'algo.OneIf(isInitial) > 1 '
+  new: 'algo.OneIf(isInitial) > 2 '
   test: TestVersionsThatComeBack
 
 - rule: A short row at the end of a file may have been cut off.
