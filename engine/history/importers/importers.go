@@ -36,7 +36,8 @@ type Options struct {
 	// operations of kv or versioned-kv if it is one of those.
 	Model string
 	// Initial is the stated value of every key at the start, or an object with that of each.
-	Initial history.Value
+	Initial          history.Value
+	InitialIsUnknown bool
 	// EqualNumbers says that CSV cells such as 1.5 and 1.50 are one number. Otherwise they are never confused.
 	EqualNumbers bool
 	// Vocabulary describes the operations of the model that was chosen. It may be nil.

@@ -20,11 +20,12 @@ type keyAnd struct{ key, text string }
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
 // version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values map[keyAnd][]history.Value // by version: the different values that rows show with it
-	stored map[keyAnd]*storedValue    // by value
-	relied []keyAnd                   // the values on which conditions rely
+	values  map[keyAnd][]history.Value // by version: the different values that rows show with it
+	stored  map[keyAnd]*storedValue    // by value
+	relied  []keyAnd                   // the values on which conditions rely
+	initial map[string]history.Value   // the stated value by key; that of "" is for all other keys
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
-	areHashes, areNoHashes bool
+	areHashes, areNoHashes, isInitialUnknown bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
 	startAtZero bool
 }
@@ -63,10 +64,8 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	known := d.versions
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
 	if known.stored[ofValue] == nil {
-		initial := cmp.Or(d.opts.Initial.Get(key.text), d.opts.Initial).FoldNumbers()
-		known.stored[ofValue] = &storedValue{
-			firstWrite: history.Never, firstRead: history.Never, isStatedInitial: orNull(value.v).FoldNumbers() == initial,
-		}
+		isInitial := orNull(value.v).FoldNumbers() == cmp.Or(known.initial[key.text], known.initial[""])
+		known.stored[ofValue] = &storedValue{firstWrite: history.Never, firstRead: history.Never, isStatedInitial: isInitial}
 	}
 	stored := known.stored[ofValue]
 	d.noteCall(stored, row, isWrite)
@@ -216,7 +215,7 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 			"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)
 		known.relied = append(known.relied, ofValue)
 	}
-	if stored.isAmbiguous(known.areHashes) {
+	if known.isAmbiguous(stored) {
 		return history.Absent, stored.doubt
 	}
 	return values[0], nil

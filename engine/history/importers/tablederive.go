@@ -159,10 +159,9 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		}
 	}
 	if r.m.columns["version"] != nil {
-		r.rep.versions = versionedValues{values: map[keyAnd][]history.Value{}, stored: map[keyAnd]*storedValue{},
-			areHashes: r.m.choices["versions"] == "hashes"}
 		d.versions = &r.rep.versions
-		defer func() { r.clock, r.took = tableClock{}, tableClock{} }() // the times are read again
+		*d.versions = newVersionedValues(r)
+		defer func(clock, took tableClock) { r.clock, r.took = clock, took }(r.clock, r.took) // the times are read again
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}

@@ -23,31 +23,50 @@ type storedValue struct {
 	doubt error
 }
 
-// isAmbiguous reports whether the value may have had several versions. areHashes is the user's word that all writes
-// of one value get one version.
-func (s *storedValue) isAmbiguous(areHashes bool) bool {
-	isInitial := s.isStatedInitial || s.firstRead < s.firstWrite && s.firstWrite != history.Never
-	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || areHashes)
+func newVersionedValues(r *tableReader) versionedValues {
+	initial := r.opts.Initial.FoldNumbers()
+	v := versionedValues{
+		values: map[keyAnd][]history.Value{}, stored: map[keyAnd]*storedValue{}, initial: map[string]history.Value{"": initial},
+		areHashes: r.m.choices["versions"] == "hashes", isInitialUnknown: r.opts.InitialIsUnknown,
+	}
+	members, _ := initial.Members()
+	for _, m := range members {
+		v.initial[fName(m.Key)] = m.Value
+	}
+	return v
+}
+
+// isAmbiguous reports whether a value may have had several versions.
+func (v *versionedValues) isAmbiguous(s *storedValue) bool {
+	// The initial value counts as stored once more. Each sign of it alone has ordinary causes too, such as a clock that
+	// is off, or a version that rose without a logged write.
+	isReadEarly := s.firstRead < s.firstWrite && s.firstWrite != history.Never
+	signs := algo.OneIf(v.isInitialUnknown) + algo.OneIf(isReadEarly) + algo.OneIf(len(s.versions) > 1)
+	isInitial := s.isStatedInitial || signs > 1
+	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne
 }
 
 // CheckVersions returns an error if a condition in one of several tables is ambiguous, given the rows of all.
 func CheckVersions(reports []*Report) error {
-	for _, own := range reports {
-		for _, of := range own.versions.relied {
-			all := *own.versions.stored[of]
-			for _, report := range reports {
-				if other := report.versions.stored[of]; other != nil && report != own {
-					all.writes += other.writes
-					all.shown += other.shown
-					all.versions = algo.AppendNew(slices.Clip(all.versions), other.versions...)
-					all.firstWrite = min(all.firstWrite, other.firstWrite)
-					all.firstRead = min(all.firstRead, other.firstRead)
-				}
+	sums := map[keyAnd]*storedValue{}
+	for _, report := range reports {
+		for of, s := range report.versions.stored {
+			if sum := sums[of]; sum != nil {
+				sum.writes += s.writes
+				sum.shown += s.shown
+				sum.versions = algo.AppendNew(slices.Clip(sum.versions), s.versions...)
+				sum.firstWrite = min(sum.firstWrite, s.firstWrite)
+				sum.firstRead = min(sum.firstRead, s.firstRead)
+			} else {
+				sums[of] = new(*s)
 			}
-			if all.isAmbiguous(own.versions.areHashes) {
-				return all.doubt
-			}
+		}
+	}
+	for _, report := range reports {
+		own := &report.versions
+		if i := slices.IndexFunc(own.relied, func(of keyAnd) bool { return own.isAmbiguous(sums[of]) }); i >= 0 {
+			return own.stored[own.relied[i]].doubt
 		}
 	}
 	return nil
@@ -59,9 +78,12 @@ func (d *deriver) noteCall(s *storedValue, row *tableRow, isWrite bool) {
 	returned, hasReturn, _ := d.time(row, "return")
 	took, hasLatency, _ := d.time(row, "took")
 	s.writes += algo.OneIf(isWrite)
-	if isWrite && hasCall {
+	if !hasCall {
+		called = returned - took
+	}
+	if isWrite && (hasCall || hasReturn && hasLatency) {
 		s.firstWrite = min(s.firstWrite, called)
 	} else if !isWrite && (hasReturn || hasCall && hasLatency) {
-		s.firstRead = min(s.firstRead, cmp.Or(returned, called+took))
+		s.firstRead = min(s.firstRead, cmp.Or(returned, called+took)+d.opts.ClockError)
 	}
 }

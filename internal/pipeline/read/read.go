@@ -73,6 +73,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		how.TakesKeyField = true
 	}
 	how.Initial = o.Init
+	how.InitialIsUnknown = o.InitUnknown
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
