@@ -19,7 +19,7 @@ import (
 
 // noteSwappedWrites adds a notice to a pass that needs two writes to take effect in reverse order.
 func (c *checker) noteSwappedWrites(v *spec.Verdict) {
-	if v.Kind != spec.Consistent || c.opts.Mute {
+	if v.Kind != spec.Consistent || c.opts.Mute || c.subject.View.Read == nil { // such a model does not name its writes
 		return
 	}
 	// Depending on the level, the pass has an order of the writes (Arbitration) or of all operations (Witness).
