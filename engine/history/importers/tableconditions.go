@@ -20,10 +20,11 @@ type keyAnd struct{ key, text string }
 // versionedValues translates a condition on a version into one on a value. The two are the same condition if the
 // version belongs to one value, and every write of that value gives it this version.
 type versionedValues struct {
-	values  map[keyAnd][]history.Value // by version: the different values that rows show with it
-	stored  map[keyAnd]*storedValue    // by value
-	relied  []keyAnd                   // the values on which conditions rely
-	initial map[string]history.Value   // the stated value by key; that of "" is for all other keys
+	values    map[keyAnd][]history.Value // by version: the different values that rows show with it
+	stored    map[keyAnd]*storedValue    // by value
+	relied    []keyAnd                   // the values on which conditions rely
+	initialOf map[string]history.Value   // the stated value by key
+	initial   history.Value              // that of all other keys
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
@@ -64,8 +65,9 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	known := d.versions
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
 	if known.stored[ofValue] == nil {
-		isInitial := orNull(value.v).FoldNumbers() == cmp.Or(known.initial[key.text], known.initial[""])
-		known.stored[ofValue] = &storedValue{firstWrite: history.Never, firstRead: history.Never, isStatedInitial: isInitial}
+		isInitial := orNull(value.v).FoldNumbers() == cmp.Or(known.initialOf[key.text], known.initial)
+		never := earliest{history.Never, history.Never}
+		known.stored[ofValue] = &storedValue{write: never, read: never, isStatedInitial: isInitial}
 	}
 	stored := known.stored[ofValue]
 	d.noteCall(stored, row, isWrite)
