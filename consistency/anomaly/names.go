@@ -1,7 +1,5 @@
 package anomaly
 
-// This file has the names and titles of anomalies.
-
 import (
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/engine/history"

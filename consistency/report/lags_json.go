@@ -1,7 +1,5 @@
 package report
 
-// This file writes the result of --staleness for the JSON document.
-
 import (
 	"pinyon/consistency"
 	"pinyon/internal/algo"

@@ -1,7 +1,5 @@
 package notation
 
-// This file parses patterns, and reads positions by them.
-
 import (
 	"slices"
 	"strconv"

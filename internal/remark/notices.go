@@ -1,7 +1,5 @@
 package remark
 
-// This file is the table of the kinds of notices.
-
 import "pinyon/engine/spec"
 
 var notice = declarer(spec.Notice)

@@ -1,7 +1,5 @@
 package cores
 
-// This file has the Core, and makes a faithful one from its seeds.
-
 import (
 	"slices"
 

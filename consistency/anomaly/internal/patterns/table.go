@@ -1,7 +1,5 @@
 package patterns
 
-// This file has the table of patterns, and the conditions that its rows name.
-
 import (
 	"slices"
 
