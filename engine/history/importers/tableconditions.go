@@ -66,8 +66,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
 	if known.stored[ofValue] == nil {
 		isInitial := orNull(value.v).FoldNumbers() == cmp.Or(known.initialOf[key.text], known.initial)
-		never := earliest{history.Never, history.Never}
-		known.stored[ofValue] = &storedValue{write: never, read: never, isStatedInitial: isInitial}
+		known.stored[ofValue] = &storedValue{firstWrite: history.Never, firstRead: history.Never, isStatedInitial: isInitial}
 	}
 	stored := known.stored[ofValue]
 	d.noteCall(stored, row, isWrite)
@@ -212,6 +211,9 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 		advice := "if each version is a hash of its value, add versions=hashes to the mapping, and otherwise "
 		if known.areNoHashes {
 			advice = ""
+		}
+		if known.isInitialUnknown {
+			advice += "if it was not the initial value, state that one with --init, or else "
 		}
 		stored.doubt = d.fail(condition, "if", "the log does not show which write made the version %s, as several "+
 			"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)

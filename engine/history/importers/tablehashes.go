@@ -13,19 +13,15 @@ import (
 
 // storedValue is what a log shows of one value of one key.
 type storedValue struct {
-	writes          int      // those that may have stored it
-	shown           int      // those of them that show their version
-	versions        []string // up to two of those that rows show with it
-	write, read     earliest
-	isStatedInitial bool
+	writes   int      // those that may have stored it
+	shown    int      // those of them that show their version
+	versions []string // up to two of those that rows show with it
+	// firstWrite is the earliest call of a write, and firstRead the earliest return of a read, or history.Never.
+	firstWrite, firstRead int64
+	isStatedInitial       bool
 	// doubt is the error about the first condition that relies on the value, for the case that it is ambiguous.
 	doubt error
 }
-
-// earliest has the first call and the first return of some operations, or history.Never.
-type earliest struct{ call, ret int64 }
-
-func (e *earliest) add(other earliest) { *e = earliest{min(e.call, other.call), min(e.ret, other.ret)} }
 
 func newVersionedValues(r *tableReader) versionedValues {
 	v := versionedValues{
@@ -44,9 +40,8 @@ func newVersionedValues(r *tableReader) versionedValues {
 func (v *versionedValues) isAmbiguous(s *storedValue) bool {
 	// The initial value counts as stored once more. Each sign of it alone has ordinary causes too, such as a clock that
 	// is off, or a version that rose without a logged write.
-	isReadEarly := s.read.ret < s.write.call && s.write.call != history.Never
-	mayBeUnknownStart := v.isInitialUnknown && s.read.call <= s.write.ret
-	signs := algo.OneIf(mayBeUnknownStart) + algo.OneIf(isReadEarly) + algo.OneIf(len(s.versions) > 1)
+	isReadEarly := s.firstRead < s.firstWrite && s.firstWrite != history.Never
+	signs := algo.OneIf(v.isInitialUnknown) + algo.OneIf(isReadEarly) + algo.OneIf(len(s.versions) > 1)
 	isInitial := s.isStatedInitial || signs > 1
 	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne
@@ -61,8 +56,8 @@ func CheckVersions(reports []*Report) error {
 				sum.writes += s.writes
 				sum.shown += s.shown
 				sum.versions = algo.AppendNew(slices.Clip(sum.versions), s.versions...)
-				sum.write.add(s.write)
-				sum.read.add(s.read)
+				sum.firstWrite = min(sum.firstWrite, s.firstWrite)
+				sum.firstRead = min(sum.firstRead, s.firstRead)
 			} else {
 				sums[of] = new(*s)
 			}
@@ -82,19 +77,13 @@ func (d *deriver) noteCall(s *storedValue, row *tableRow, isWrite bool) {
 	called, hasCall, _ := d.time(row, "invoke")
 	returned, hasReturn, _ := d.time(row, "return")
 	took, hasLatency, _ := d.time(row, "took")
-	times := earliest{history.Never, history.Never}
-	switch {
-	case hasCall && (hasReturn || hasLatency):
-		times = earliest{called, cmp.Or(returned, called+took) + d.opts.ClockError}
-	case hasCall:
-		times.call = called
-	case hasReturn && hasLatency:
-		times = earliest{returned - took, returned + d.opts.ClockError}
+	s.writes += algo.OneIf(isWrite)
+	if !hasCall {
+		called = returned - took
 	}
-	if isWrite {
-		s.writes++
-		s.write.add(times)
-	} else {
-		s.read.add(times)
+	if isWrite && (hasCall || hasReturn && hasLatency) {
+		s.firstWrite = min(s.firstWrite, called)
+	} else if !isWrite && (hasReturn || hasCall && hasLatency) {
+		s.firstRead = min(s.firstRead, cmp.Or(returned, called+took)+d.opts.ClockError)
 	}
 }
