@@ -114,7 +114,7 @@ func (r *reader) unordered(g Guarantees, hints *hintTraces, reads *hintedReads) 
 	if bad := reads.addSteps(t, g); bad != nil {
 		return bad, nil
 	}
-	line, _ := sorted(t.nodes, t.pairs(), nil)
+	line, _ := sorted(t.nodes, t.pairs(), r.v.Call) // so that no writes are swapped without need
 	if line == nil {
 		plain, circle := t.solid(t.circle())
 		return plain.round(spec.CyclicWrites, "the writes have no order that all reads agree with", circle), nil
