@@ -112,6 +112,8 @@ type Checks struct {
 // New prepares the checks of a run whose load is about to begin. The end of ctx is the user's interrupt.
 func New(ctx context.Context, run Run) *Checks {
 	c := &Checks{Run: run, ops: run.Work.ServiceOps()}
+	c.services = serviceLog{attempts: map[nodeService]attempts{}, firstRefusals: map[string]int{}}
+	c.readings = readings{byKey: map[int]map[string]history.Value{}}
 	if run.State != nil {
 		c.replicas = c.startReplicaCheck(ctx)
 	}

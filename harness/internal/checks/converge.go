@@ -131,7 +131,7 @@ func (c *Checks) awaitConvergence(ctx context.Context, found *Findings) {
 		wait.required = true
 		wait.deadline = time.Now().Add(time.Duration(r.deadline - c.Clock.Now()))
 	}
-	wait.nodes = algo.Filter(c.Nodes, func(id string) bool { return !c.Cluster.IsDown(id) && c.Cluster.Excused(id) == "" })
+	wait.nodes = algo.Filter(c.Nodes, func(id string) bool { return !c.isOut(id) })
 	wait.repeatReads(ctx, found)
 }
 

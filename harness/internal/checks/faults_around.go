@@ -63,14 +63,9 @@ func faultsAround(faults []Fault, at int64) (nearest, description string) {
 // compareRelevance puts first the fault that began or ended nearer to the time at. A long fault that was merely in
 // place then is a less likely cause. Actions come last, since they are many and short.
 func compareRelevance(a, b Fault, at int64) int {
-	if aIsAction := a.Kind == faultnet.Action; aIsAction != (b.Kind == faultnet.Action) {
-		if aIsAction {
-			return 1
-		}
-		return -1
-	}
+	rank := func(e Fault) int { return algo.OneIf(e.Kind == faultnet.Action) }
 	distance := func(e Fault) int64 { return min(max(e.From-at, at-e.From), max(e.To-at, at-e.To)) }
-	return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(b.From, a.From))
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(distance(a), distance(b)), cmp.Compare(b.From, a.From))
 }
 
 func (e Fault) describe() string {

@@ -150,7 +150,7 @@ func (c *Checks) lastRead(
 // first time; it doubles up to four times that.
 const lastReadPause = 25 * time.Millisecond
 
-// readings has the latest result of the final read of each key at each node. The zero value is ready to use.
+// readings has the latest result of the final read of each key at each node.
 type readings struct {
 	mutex sync.Mutex
 	byKey map[int]map[string]history.Value
@@ -159,9 +159,6 @@ type readings struct {
 func (r *readings) set(key int, node string, out history.Value) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.byKey == nil {
-		r.byKey = map[int]map[string]history.Value{}
-	}
 	if r.byKey[key] == nil {
 		r.byKey[key] = map[string]history.Value{}
 	}

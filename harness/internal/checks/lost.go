@@ -275,7 +275,6 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 		return
 	}
 	c.awaitAgain(ctx, found)
-	c.dropAccounted()
 	lost := &report.LostWrites{}
 	for key, writes := range c.missing {
 		// Replicas of a counter that disagree may each hold another part of the sum.

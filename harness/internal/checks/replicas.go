@@ -215,10 +215,7 @@ func (r *replicaCheck) conclude(found *Findings) {
 // caveat says what could not be compared of these nodes, or returns "".
 func (r *replicaCheck) caveat(result *report.Replicas, nodes []string) string {
 	why := func(node string) string {
-		failure := r.states.trackOf(node).failure
-		if failure == nil {
-			failure = errors.New("the run ended first")
-		}
+		failure := cmp.Or(r.states.trackOf(node).failure, errors.New("the run ended first"))
 		return fmt.Sprintf("(%s: %s)", node, phrase.OneLine(failure.Error()))
 	}
 	if result == nil && len(nodes) > 0 {

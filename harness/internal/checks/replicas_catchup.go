@@ -125,13 +125,7 @@ func (w *catchUp) judgeAnswer(p *progress, at int64) standing {
 
 // keepOnly forgets the nodes from which nothing can be asked any more.
 func (w *catchUp) keepOnly(nodes []string) {
-	kept := map[string]*progress{}
-	for _, node := range nodes {
-		if p := w.nodes[node]; p != nil {
-			kept[node] = p
-		}
-	}
-	w.nodes = kept
+	maps.DeleteFunc(w.nodes, func(node string, _ *progress) bool { return !slices.Contains(nodes, node) })
 }
 
 // nodesThatAre returns the nodes with a standing, in order.

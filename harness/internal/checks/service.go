@@ -61,7 +61,7 @@ type nodeService struct {
 	service service
 }
 
-// serviceLog has the attempts of all nodes. The zero value is ready to use.
+// serviceLog has the attempts of all nodes.
 type serviceLog struct {
 	mutex    sync.Mutex
 	attempts map[nodeService]attempts
@@ -74,9 +74,6 @@ type serviceLog struct {
 func (s *serviceLog) add(at nodeService, called, returned int64, r workload.Result, served bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.attempts == nil {
-		s.attempts = map[nodeService]attempts{}
-	}
 	a := s.attempts[at]
 	if served {
 		s.attempts[at] = attempts{servedCall: max(a.servedCall, called), servedReturn: max(1, returned)}
@@ -99,9 +96,6 @@ func (s *serviceLog) add(at nodeService, called, returned int64, r workload.Resu
 func (s *serviceLog) addFirstOutcome(node string, outcome history.Outcome) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.firstRefusals == nil {
-		s.firstRefusals = map[string]int{}
-	}
 	switch refusals := s.firstRefusals[node]; {
 	case refusals < 0 || refusals >= refusalsOfAStandby: // it is decided
 	case outcome == history.OK:

@@ -167,7 +167,7 @@ func TestReadBeforeTheLoadObligesANode(t *testing.T) {
 	answering.Store(true)
 	readers := NodesThatServeReads(t.Context(), e.load.Connect, e.Work, e.Nodes)
 	answering.Store(false)
-	e.services.firstRefusals = nil
+	clear(e.services.firstRefusals)
 	e.services.addFirstReads(readers)
 	if e.finish(t.Context()); e.missed() != "read n2" {
 		t.Errorf("missed %q, want the read at n2", e.missed())

@@ -75,7 +75,7 @@ type node struct {
 // must close the cluster, also after an error.
 func New(ctx context.Context, store Store, at Location, topo faultnet.Topology, dir string) (*Cluster, error) {
 	c := &Cluster{Topology: topo, store: store, location: at, dir: dir, nodes: map[string]*node{},
-		probed: map[faultnet.Link]time.Time{}}
+		probed: map[faultnet.Link]time.Time{}, disks: disks{spared: map[string][]string{}}}
 	return c, at.open(ctx, c)
 }
 

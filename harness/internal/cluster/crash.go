@@ -144,8 +144,7 @@ func (c *Cluster) Crashes(start time.Time, stop *time.Time) (list []report.Crash
 		}
 	}
 	for i, crash := range list {
-		service, _ := c.serviceOf(crash.Node)
-		list[i].Allowed = service.AllowCrashes
+		list[i].Allowed = c.MayCrash(crash.Node)
 	}
 	slices.SortStableFunc(list, func(a, b report.Crash) int { return cmp.Compare(a.At, b.At) })
 	return list, notices

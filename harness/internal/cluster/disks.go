@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"sync"
 
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
+	"pinyon/internal/algo"
 )
 
 // This file gives the nodes simulated disks (package disk) as their data directories, in the runs that need them. It
@@ -139,12 +139,7 @@ func (c *Cluster) Spare(id, name string) {
 	ds := &c.disks
 	ds.mutex.Lock()
 	defer ds.mutex.Unlock()
-	if ds.spared == nil {
-		ds.spared = map[string][]string{}
-	}
-	if name = filepath.Clean(name); !slices.Contains(ds.spared[id], name) {
-		ds.spared[id] = append(ds.spared[id], name)
-	}
+	ds.spared[id] = algo.AppendNew(ds.spared[id], filepath.Clean(name))
 }
 
 // SettleDisk makes all writes of a stopped node durable, so that its directory can be changed from outside: a later power

@@ -87,12 +87,8 @@ func (p *private) open(ctx context.Context, c *Cluster) (err error) {
 	for id := range c.nodes {
 		p.assignPorts(id)
 	}
-	moved, err := p.move(ctx, c, p.network)
-	if err != nil {
-		return err
-	}
-	c.store = moved
-	return nil
+	c.store, err = p.move(ctx, c, p.network)
+	return err
 }
 
 // assignPorts fills in a node's addresses, for each of its ports: the one on which it listens, those of the

@@ -30,7 +30,7 @@ func (c *Cluster) TrimRecords() (crashed bool, err error) {
 		}
 		n.incarnations = kept
 		if !c.MayCrash(id) {
-			crashed = crashed || slices.ContainsFunc(kept, func(record incarnation) bool { return record.crashed() }) ||
+			crashed = crashed || slices.ContainsFunc(kept, incarnation.crashed) ||
 				slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
 		}
 		err = errors.Join(err, n.log.Rotate(maxLog))

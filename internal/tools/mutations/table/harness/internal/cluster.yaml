@@ -41,8 +41,8 @@
 
 - rule: A service's crash is allowed only if that service allows it.
   file: crash.go
-  old: '= service.AllowCrashes'
-  new: '= service.AllowCrashes || true'
+  old: '= c.MayCrash(crash.Node)'
+  new: '= c.MayCrash(crash.Node) || true'
   test: TestCrashOfAServiceIsReported
   package: harness
 
