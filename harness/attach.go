@@ -19,6 +19,7 @@ import (
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 	"pinyon/internal/remark"
@@ -302,14 +303,14 @@ func (a *Attached) reserve() error {
 
 // replicas returns the endpoints that are replicas.
 func (a *Attached) replicas() []Endpoint {
-	return slices.DeleteFunc(slices.Clone(a.Endpoints), func(e Endpoint) bool { return e.Replica == "" })
+	return algo.Filter(a.Endpoints, func(e Endpoint) bool { return e.Replica != "" })
 }
 
 // finish removes what a run wrote. It adds to the run's summary what was not tested, and what could not be removed.
 func (a *Attached) finish(c *Config, sum *Summary) {
 	// Tell the user if the adapter has weakened the level because of a replica, and the run uses that level.
 	if level := a.Claim().Level; cmp.Or(c.Level, level) == level && a.levelBeforeAttach != "" &&
-		level != a.levelBeforeAttach && len(a.replicas()) > 0 {
+		level != a.levelBeforeAttach && a.hasReplica() {
 		remedy := "give only the primary"
 		if a.disposable { // the nodes of a cluster file cannot be chosen
 			remedy = "name it with --level, if the replicas promise it too"

@@ -10,10 +10,8 @@ import (
 // This file keeps the memory of a continuous run bounded. Such a run may last for days, so it keeps only the latest
 // part of the evidence of its faults.
 
-// How much a continuous run keeps.
-const (
-	maxEvidence = 100 // faults with their evidence
-)
+// maxEvidence is how many faults a continuous run keeps with their evidence.
+const maxEvidence = 100
 
 // faultLog has the evidence of the latest faults, and the counts of all faults.
 type faultLog struct {
@@ -33,7 +31,7 @@ func (l *faultLog) add(list []Evidence) {
 	}
 	l.inside = addInside(l.inside, list)
 	l.counts = countFaults(list, l.counts...)
-	l.total = l.total + len(list)
+	l.total += len(list)
 	l.latest = append(l.latest, list...)
 	l.latest = slices.Delete(l.latest, 0, max(0, len(l.latest)-maxEvidence))
 }

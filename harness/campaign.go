@@ -441,11 +441,11 @@ func reasonOf(v *spec.Verdict) string {
 }
 
 // oracles are those in force.
-func (c *Config) oracles(claim Claim) []string {
+func (c *Config) oracles(claimed []string) []string {
 	if c.Oracles != nil {
 		return c.Oracles
 	}
-	return claim.Oracles
+	return claimed
 }
 
 // against returns CaseResult.Against. level and oracles come from the history's header, and not from the target's
@@ -454,10 +454,7 @@ func (c *Config) against(level, levelName string, oracles []string) string {
 	if level == "" || pinyon.IsFile(level) {
 		level = levelName
 	}
-	if c.Oracles != nil {
-		oracles = c.Oracles
-	}
-	return strings.Join(append([]string{cmp.Or(c.Level, level)}, oracles...), "+")
+	return strings.Join(append([]string{cmp.Or(c.Level, level)}, c.oracles(oracles)...), "+")
 }
 
 // Tally counts results.

@@ -105,8 +105,7 @@ func (c Claim) checkValues(sent adapter.Claim) error {
 		return fmt.Errorf("claim: sessions is %q; expected client or process", c.Sessions)
 	case sent.FailoverMS < 0 || sent.FailoverMS > time.Hour.Milliseconds():
 		return fmt.Errorf("claim: failover_ms is %d; expected milliseconds, up to an hour", sent.FailoverMS)
-	}
-	if sent.RecoverMS < 0 || sent.RecoverMS > (24*time.Hour).Milliseconds() {
+	case sent.RecoverMS < 0 || sent.RecoverMS > (24*time.Hour).Milliseconds():
 		return fmt.Errorf("claim: recover_ms is %d; expected milliseconds, up to a day", sent.RecoverMS)
 	}
 	return nil
@@ -154,7 +153,5 @@ func (c Claim) checkFaultFields() error {
 
 // portNames lists each of a node's ports once, the client port first.
 func (c Claim) portNames() []string {
-	names := []string{adapter.ClientPort}
-	names = algo.AppendNew(names, c.Ports...)
-	return names
+	return algo.AppendNew([]string{adapter.ClientPort}, c.Ports...)
 }

@@ -123,7 +123,8 @@ func (c *Config) defaults() error {
 // header is the history's.
 func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
 	claim := c.Target.Claim()
-	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial,
+	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level),
+		Oracles: c.oracles(claim.Oracles), Initial: claim.Initial,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Dialed(), Seed: history.Int(int64(c.Seed)),
 		PendingExpires: int64(c.expiry()),
 		Sessions:       c.sessionsInHeader(),

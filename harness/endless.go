@@ -81,7 +81,7 @@ func (c *Config) checkEndless() error {
 	options := pipeline.Options{
 		Model:   cmp.Or(c.Model, claim.Model),
 		Level:   cmp.Or(c.Level, claim.Level),
-		Oracles: c.oracles(claim),
+		Oracles: c.oracles(claim.Oracles),
 	}
 	resolved, err := options.Resolve(nil)
 	if err != nil {

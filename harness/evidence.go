@@ -29,9 +29,9 @@ func addInside(sum *nemesis.Inside, list []Evidence) *nemesis.Inside {
 }
 
 // faultCaveat returns a caveat for the verdict if no operation, or no write, succeeded inside any of the faults.
-// Otherwise it returns "".
-func faultCaveat(list []Evidence) string {
-	switch sum := addInside(nil, list); {
+// Otherwise it returns "". sum is a result of addInside.
+func faultCaveat(sum *nemesis.Inside) string {
+	switch {
 	case sum == nil || sum.Writes > 0:
 		return ""
 	case sum.OK == 0:

@@ -62,7 +62,7 @@ func TestCaveatIfNothingSucceededInsideTheFaults(t *testing.T) {
 		{OK: 1}:            "no write succeeded during any fault",
 		{OK: 2, Writes: 1}: "",
 	} {
-		if got := faultCaveat([]Evidence{{}, {Inside: inside}}); got != want {
+		if got := faultCaveat(addInside(nil, []Evidence{{}, {Inside: inside}})); got != want {
 			t.Errorf("%v: got %q, want %q", inside, got, want)
 		}
 	}

@@ -39,14 +39,13 @@ func FixtureWith(workload string, s kvstores.Store, bug string, options kvstores
 		}
 	}
 	var err error
-	if f.claim, err = claimOf(f.Store.Claim(nemesis.CanPatchClocks), workload); bug != "" {
-		f.claim.Name += " --bug " + bug
-	}
+	f.claim, err = claimOf(f.Store.Claim(nemesis.CanPatchClocks), workload)
 	f.claim.Apart = s.Apart
 	f.claim.bugNeedsMoves = slices.ContainsFunc(s.Bugs, func(b kvstores.Bug) bool {
 		return b.Name == bug && b.NeedsMovingClients
 	})
 	if bug != "" {
+		f.claim.Name += " --bug " + bug
 		f.claim.RecoverWithin = buggyRecoverWithin
 	}
 	return f, err

@@ -73,16 +73,15 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 		return modelprogram.Process{}, err
 	}
 	tail := &modelprogram.Tail{}
-	copied := make(chan struct{})
-	go func() {
-		defer close(copied)
+	var copying sync.WaitGroup
+	copying.Go(func() {
 		redact.Relay(stderr, func(line string) {
 			_, _ = io.WriteString(tail, line)
 			if log != nil {
 				_, _ = io.WriteString(log, line) // the program must not block if the log fails
 			}
 		})
-	}()
+	})
 	stop := sync.OnceValue(func() string {
 		status := child.Stop(modelprogram.ExitWithin)
 		// Without a supervisor, a daemon that the program has started may still hold the pipes.
@@ -90,7 +89,7 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 			stdout.Close()
 			stderr.Close()
 		})
-		<-copied
+		copying.Wait()
 		return status
 	})
 	return modelprogram.Process{

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"pinyon/engine/history"
@@ -221,15 +222,13 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 		r.summary.leaderWatched = true
 		r.load.observer.WatchLeaders(working, r.cluster.Leaders)
 	}
-	evidence := make(chan []Evidence, 1)
-	go func() {
-		list, err := faults()
-		r.faultErr = err
-		if err != nil {
-			stop(err)
+	var injecting sync.WaitGroup
+	injecting.Go(func() {
+		r.summary.Evidence, r.faultErr = faults()
+		if r.faultErr != nil {
+			stop(r.faultErr)
 		}
-		evidence <- list
-	}()
+	})
 	r.load.Run(working)
 	r.loadEnded = r.load.Clock.Now()
 	r.summary.loadFailed = r.load.Count(history.OK) == 0
@@ -238,7 +237,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 	}
 	stop(errLoadDone) // a fault without load shows nothing
 	r.endedBy = context.Cause(working)
-	r.summary.Evidence = <-evidence
+	injecting.Wait()
 	r.summary.Stopped = awaitOnlineCheck()
 }
 

@@ -40,7 +40,10 @@ func (c Config) FitDuration(d time.Duration) time.Duration {
 }
 
 // PlannedSchedule returns the schedule that Record would use and save as schedule.jsonl. It starts no node.
-func (c Config) PlannedSchedule() (*faultnet.Schedule, error) {
+func (c Config) PlannedSchedule() (*faultnet.Schedule, error) { return c.settleAndPlan() }
+
+// settleAndPlan fills in the settings that were left open, and returns the schedule for them.
+func (c *Config) settleAndPlan() (*faultnet.Schedule, error) {
 	if err := c.defaults(); err != nil {
 		return nil, err
 	}
@@ -170,9 +173,7 @@ func (c *Config) shortfalls(plan *faultnet.Schedule) []string {
 			"%s needs %v to fail over, so a run of %v is too short to test faults well; the default duration is %v",
 			claim.Name, claim.Failover, c.Duration, c.FitDuration(defaultDuration)))
 	}
-	list = append(list, claim.notInherited...)
-	list = append(list, c.moveNotices()...)
-	list = append(list, c.expiryWarnings(plan)...)
+	list = slices.Concat(list, claim.notInherited, c.moveNotices(), c.expiryWarnings(plan))
 	cutsPower := func(step faultnet.Step) bool { return step.Kind.CutsPower() }
 	if c.StrictFsync && !slices.ContainsFunc(plan.Steps, cutsPower) && !c.mayNeedDisks(plan.Topology) {
 		list = append(list, "--strict-fsync had no effect, because the run has no power failure; add --faults power")

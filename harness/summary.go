@@ -213,13 +213,10 @@ func (c *Config) markIncomplete() {
 
 // warnAboutFaults adds to run that no write succeeded inside the faults, or that they caused no failover.
 func (s *Summary) warnAboutFaults(run *report.Run) {
-	faults := s.Evidence
 	// A continuous run keeps the evidence of only its latest faults, but has the total of all.
-	if s.inside != nil {
-		faults = []Evidence{{Inside: s.inside}}
-	}
+	inside := cmp.Or(s.inside, addInside(nil, s.Evidence))
 	const advice = "if the store should have failed over, make the faults last longer with --duration"
-	remark.FaultsWithoutWrites.Warn(run, faultCaveat(faults), advice)
+	remark.FaultsWithoutWrites.Warn(run, faultCaveat(inside), advice)
 	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
 		remark.FailoverUntested.Warn(run, observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence)), advice)
 	}

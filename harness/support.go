@@ -28,10 +28,7 @@ var ErrVain = errors.New("the run would test nothing")
 // where that is so, errors.ErrUnsupported where the store or machine cannot take a
 // fault, ErrEndless where it needs an end, another where the configuration is wrong, and otherwise nil.
 func (c Config) Vain() error {
-	if err := c.defaults(); err != nil {
-		return err
-	}
-	plan, err := c.schedule(c.topology(c.Nodes, c.Clients))
+	plan, err := c.settleAndPlan()
 	if err != nil {
 		return err
 	}
@@ -87,7 +84,7 @@ func (c *deployment) led(ctx context.Context, s *faultnet.Schedule) error {
 		leader, err = c.Leader(ctx)
 	}
 	if leader == "" && faultsupport.OnlyLeader(s) {
-		return errors.Join(fmt.Errorf("%w: every fault targets the leader, but %s reports no leader", ErrVain, c.target.Claim().Name), err)
+		return errors.Join(fmt.Errorf("%w: every fault targets the leader, but %s reports no leader", ErrVain, claim.Name), err)
 	}
 	return nil
 }
@@ -133,14 +130,10 @@ func (c Config) FaultSupport() []FaultSupport {
 // draw the fault.
 func (c Config) tryFault(name string) (drawn bool, err error) {
 	c.Faults = name
-	if err := c.defaults(); err != nil {
-		return false, err
-	}
-	topology := c.topology(c.Nodes, c.Clients)
-	plan, err := c.schedule(topology)
+	plan, err := c.settleAndPlan()
 	if err != nil {
 		return false, err
 	}
 	c.Faults = faultnet.Swarm
-	return slices.Contains(c.request(topology).SwarmCandidates(), name), c.vain(plan)
+	return slices.Contains(c.request(c.topology(c.Nodes, c.Clients)).SwarmCandidates(), name), c.vain(plan)
 }
