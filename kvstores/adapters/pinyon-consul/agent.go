@@ -197,8 +197,7 @@ func (a *agent) write(ctx context.Context, wanted change) (entry, error) {
 // status Conflict means that a transaction was rolled back. After a server error, such as "leadership lost", the write
 // may still commit.
 func hadNoEffect(err error) bool {
-	var r *reply
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*reply](err); ok {
 		return r.status == http.StatusConflict || r.status == http.StatusForbidden
 	}
 	return couldNotConnect(err)

@@ -65,9 +65,8 @@ func refusal(err error) error {
 func (c *conn) Run(ctx context.Context, sql string, args ...any) (rows []sqlstore.Row, matched int64, err error) {
 	var result driver.Result
 	var cursor driver.Rows
-	var stmt driver.Stmt
 	sql, values := positional(sql, args)
-	stmt = c.prepared[sql]
+	stmt := c.prepared[sql]
 	if stmt == nil && len(values) > 0 {
 		if stmt, err = c.PrepareContext(ctx, sql); err != nil {
 			return nil, 0, refusal(err)

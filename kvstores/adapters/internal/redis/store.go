@@ -49,10 +49,8 @@ func Main(entry catalog.Store) {
 
 // configure takes the user's options, and adjusts the claim to them.
 func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
-	s.Server = cmp.Or(c.Server, s.Server)
-	s.Options = c.Options
-	s.Workload = c.Workload
-	s.Disposable = c.Disposable
+	c.Server = cmp.Or(c.Server, s.Server)
+	s.Config = c
 	s.sentinels = c.Options["failover"] == "sentinel"
 	if s.sentinels {
 		claim.Ports = []string{sentinelPort}

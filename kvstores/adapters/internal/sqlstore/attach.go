@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/algo"
 	"pinyon/kvstores/adapters/internal/endpoint"
 )
 
@@ -95,9 +96,7 @@ func (s *Store) Attach(
 // drop removes the table at a node that is a primary at present, and waits for the other nodes to follow.
 func (s *Store) drop(ctx context.Context, cluster adapter.Cluster, dial Dial) error {
 	// After a failover, the primary is a node that was a replica.
-	others := slices.DeleteFunc(slices.Clone(cluster.Nodes), func(node string) bool {
-		return slices.Contains(s.Writable, node)
-	})
+	others := algo.Minus(cluster.Nodes, s.Writable)
 	var failures []string
 	for _, node := range slices.Concat(s.Writable, others) {
 		err := s.dropAt(ctx, cluster, node, dial)
