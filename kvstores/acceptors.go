@@ -74,13 +74,12 @@ type keyInstances struct {
 func openAcceptors(dir string) (*acceptors, error) {
 	a := &acceptors{keys: map[string]*keyInstances{}}
 	var err error
-	a.journal, err = openJournal(dir, "acceptors", decoding(func(i instance) error {
+	a.journal, err = openJournal(dir, "acceptors", applying(func(i instance) {
 		if k := a.of(i.Key); i.Floor {
 			k.floor = i.Stamp
 		} else {
 			k.put(i)
 		}
-		return nil
 	}))
 	return a, err
 }

@@ -62,13 +62,12 @@ func (c *circle) Close() error {
 // every calls f each period until the node is closed.
 func (c *circle) every(period time.Duration, f func()) {
 	c.spawn(func() {
-		tick := time.NewTicker(period)
-		defer tick.Stop()
+		tick := time.Tick(period)
 		for {
 			select {
 			case <-c.life.Done():
 				return
-			case <-tick.C:
+			case <-tick:
 				f()
 			}
 		}

@@ -40,5 +40,5 @@ package kvstores
 // declare Actions, Moments in its log, and the options of an Upgraded node; kvlsm.go has all three.
 //
 // A journal's append returns the offset of the record's end, and sync waits until the file is on disk up to such
-// an offset. openJournal passes each old record to a function, which decoding makes from one that takes the decoded
-// record. A nil journal keeps nothing.
+// an offset. openJournal passes each old record to a function, which decoding or applying makes from one that takes
+// the decoded record. A nil journal keeps nothing.

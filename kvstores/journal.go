@@ -58,6 +58,14 @@ func decoding[T any](replay func(T) error) func([]byte) error {
 	}
 }
 
+// applying is decoding for a replay that cannot fail.
+func applying[T any](replay func(T)) func([]byte) error {
+	return decoding(func(record T) error {
+		replay(record)
+		return nil
+	})
+}
+
 // append adds a record, as JSON, and returns its end, for sync. Records are in
 // the file in the order of the calls.
 func (j *journal) append(record any) (end int64, err error) {

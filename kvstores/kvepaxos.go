@@ -72,8 +72,7 @@ func epaxosBugs(queued bool) []Bug {
 // instances of each from 0.
 type epaxos struct {
 	*circle
-	self   int
-	queued bool // as in EPaxos revisited
+	self int
 
 	lock    sync.Mutex // guards all that follows
 	journal *journal
@@ -112,8 +111,8 @@ func newEpaxos(c Config, queued bool) (Node, error) {
 // makeEpaxos is a replica that does nothing by itself yet.
 func makeEpaxos(c Config, queued bool) (*epaxos, error) {
 	n := len(c.Nodes)
-	e := &epaxos{circle: newCircle(c), self: slices.Index(c.Nodes, c.ID), queued: queued,
-		epaxosLog: newEpaxosLog(n, c.Bug == blindWrites), run: newEpaxosExecution(c.Bug),
+	e := &epaxos{circle: newCircle(c), self: slices.Index(c.Nodes, c.ID),
+		epaxosLog: newEpaxosLog(n, c.Bug == blindWrites), run: epaxosExecution{state: Machine{}, done: map[operation]bool{}},
 		waiting: map[epaxosID][]chan Reply{}, asked: map[operation]epaxosID{},
 		leading: map[epaxosID]bool{}, later: map[epaxosID]time.Time{}, stuck: make([]time.Time, n), stuckAt: make([]int64, n)}
 	e.revisited = queued
@@ -188,7 +187,7 @@ func (e *epaxos) join(id epaxosID, reply chan Reply) {
 func (e *epaxos) reserve(r Request) *epaxosEntry {
 	x := &epaxosEntry{ID: epaxosID{e.self, int64(len(e.space[e.self]))}, touched: time.Now()}
 	x.Request, x.Deps = &r, e.none()
-	if e.queued {
+	if e.revisited {
 		x.Time = e.Clock.Now().Add(epaxosQueue).UnixMicro()
 		return x
 	}
@@ -205,7 +204,7 @@ func (e *epaxos) hinted(x *epaxosEntry) Reply {
 	}
 	r.Hints = map[string]any{"replica": x.ID.Replica, "inst": x.ID.Inst, "seq": x.Seq, "deps": slices.Clone(x.Deps)}
 	r.Hints["pos"] = 0 // every batch has one request
-	if e.queued {
+	if e.revisited {
 		r.Hints["timestamp"] = x.Time
 	}
 	return r

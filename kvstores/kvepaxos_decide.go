@@ -140,14 +140,13 @@ func (e *epaxos) poll(kind string, m epaxosMessage, self func(epaxosMessage) (ep
 // already granted, until enough says so. late is true when only those are
 // waited for that a majority does not need.
 func (e *epaxos) gather(heard <-chan answers[epaxosVote], list []*epaxosEntry, enough func(list []*epaxosEntry, late bool) bool) ([]*epaxosEntry, error) {
-	grace := time.NewTimer(epaxosGrace)
-	defer grace.Stop()
+	grace := time.After(epaxosGrace)
 	late := false
 	for answered := len(list); answered < len(e.Nodes) && !enough(list, late); {
 		select {
 		case <-e.life.Done():
 			return nil, errNoMajority
-		case <-grace.C:
+		case <-grace:
 			late = true
 		case a := <-heard:
 			answered++
@@ -173,7 +172,7 @@ func (e *epaxos) gather(heard <-chan answers[epaxosVote], list []*epaxosEntry, e
 func (e *epaxos) lead(m epaxosMessage) error {
 	var list []*epaxosEntry
 	self := e.preAccept
-	if !e.queued { // this node has ordered it already
+	if !e.revisited { // this node has ordered it already
 		list, self = []*epaxosEntry{{ID: m.ID, Stage: preAccepted, epaxosValue: m.epaxosValue}}, nil
 	}
 	list, err := e.gather(e.poll("preaccept", m, self), list, e.heard)

@@ -7,17 +7,12 @@ import (
 
 // epaxosExecution is the order in which a replica executes what is committed.
 type epaxosExecution struct {
-	bug     string
 	state   Machine
-	pending []*epaxosEntry         // committed, not executed, in the order of the commits
-	done    map[operation]epaxosID // which instance a request was carried out as
+	pending []*epaxosEntry     // committed, not executed, in the order of the commits
+	done    map[operation]bool // the requests that were carried out
 	count   int64
 	trace   []epaxosID // in the order of execution, where it is wanted
 	traced  bool
-}
-
-func newEpaxosExecution(bug string) epaxosExecution {
-	return epaxosExecution{bug: bug, state: Machine{}, done: map[operation]epaxosID{}}
 }
 
 // advance executes all that can be, and answers whoever waits for it; held.
@@ -43,7 +38,7 @@ func (e *epaxos) ripe(x *epaxosEntry) bool {
 // executeFrom executes x and what comes before it, unless something that it
 // depends on, itself or through others, is not committed yet.
 func (e *epaxos) executeFrom(x *epaxosEntry) {
-	list, missing := epaxosOrder(x, e.before, e.run.bug == noTieBreak)
+	list, missing := epaxosOrder(x, e.before, e.Bug == noTieBreak)
 	if missing != nil {
 		x.missing = missing
 		return
@@ -59,7 +54,7 @@ func (e *epaxos) before(x *epaxosEntry) (list []*epaxosEntry, missing *epaxosID)
 	if x.Request == nil {
 		return nil, nil
 	}
-	skips := e.run.bug == skipCommitted && isRead(x.Request.F)
+	skips := e.Bug == skipCommitted && isRead(x.Request.F)
 	for q, last := range x.Deps {
 		if last >= e.front[q] && !skips {
 			return nil, &epaxosID{q, last}
@@ -114,11 +109,9 @@ func (e *epaxos) repeated(x *epaxosEntry) bool {
 	if x.Request.Client == "" {
 		return false
 	}
-	if _, known := e.run.done[x.Request.operation()]; known {
-		return true
-	}
-	e.run.done[x.Request.operation()] = x.ID
-	return false
+	was := e.run.done[x.Request.operation()]
+	e.run.done[x.Request.operation()] = true
+	return was
 }
 
 // epaxosOrder returns root and all that it depends on, itself or through

@@ -53,7 +53,7 @@ type epaxosLog struct {
 	learnt int64
 	blind  bool // puts do not conflict
 
-	revisited    bool  // nothing depends on a get
+	revisited    bool  // requests are queued by time, and nothing depends on a get
 	executedUpTo []int // by replica: the first instance that may not be executed yet
 }
 

@@ -170,7 +170,7 @@ type epaxosNews struct {
 func (e *epaxos) fetch(node string) {
 	for more := true; more; {
 		e.lock.Lock()
-		q := epaxosNews{append([]int64(nil), e.front...)}
+		q := epaxosNews{slices.Clone(e.front)}
 		e.lock.Unlock()
 		var list []epaxosMessage
 		more = e.call(node, "fetch", q, &list, callTimeout) == nil && e.learnAll(list) && len(list) >= epaxosBatch

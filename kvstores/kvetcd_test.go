@@ -13,7 +13,7 @@ func TestRevisionsAreEtcds(t *testing.T) {
 	index := uint64(0)
 	do := func(f, key, in string) string {
 		index++
-		c := &command{Request{Client: fmt.Sprint("c", index), Seq: 1, F: f, Key: key, In: json.RawMessage(in)}}
+		c := &Request{Client: fmt.Sprint("c", index), Seq: 1, F: f, Key: key, In: json.RawMessage(in)}
 		return fmt.Sprint(s.apply(placed{1, index, c}).Reply.Hints)
 	}
 	for i, step := range []struct{ f, key, in, want string }{

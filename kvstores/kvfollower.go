@@ -119,7 +119,7 @@ func (n *raftNode) fewMissing(key string, index uint64) bool {
 	}
 	missing := 0
 	for _, p := range n.backlog {
-		if p.index <= index && p.command != nil && p.Key == key {
+		if p.index <= index && p.Request != nil && p.Key == key {
 			missing++
 		}
 	}
@@ -135,7 +135,7 @@ func (n *raftNode) due() bool {
 		return true
 	}
 	last := n.backlog[len(n.backlog)-1].index
-	awaited := func(p placed) bool { return p.command != nil && len(n.waiting[p.operation()]) > 0 }
+	awaited := func(p placed) bool { return p.Request != nil && len(n.waiting[p.operation()]) > 0 }
 	return slices.ContainsFunc(n.backlog, awaited) || slices.ContainsFunc(n.reads.known, func(b *batch) bool {
 		return b.index <= last && slices.ContainsFunc(b.reads, func(a *asked) bool { return !n.fewMissing(a.Key, b.index) })
 	})

@@ -118,7 +118,7 @@ func TestFollowerAnswersFromTheLastVersionsOnly(t *testing.T) {
 	for i, key := range []string{"x", "x", "y", "x", ""} {
 		p := placed{index: uint64(11 + i)}
 		if key != "" {
-			p.command = &command{Request: Request{F: "put", Key: key}}
+			p.Request = &Request{F: "put", Key: key}
 		}
 		n.backlog = append(n.backlog, p)
 	}

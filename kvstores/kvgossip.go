@@ -61,10 +61,7 @@ type gossipNode struct {
 func newGossipNode(c Config) (Node, error) {
 	n := &gossipNode{circle: newCircle(c), sets: map[string][]json.RawMessage{}, has: map[[2]string]bool{}}
 	var err error
-	n.journal, err = openJournal(c.Dir, "gossip", decoding(func(add gossipAdd) error {
-		n.insert(add)
-		return nil
-	}))
+	n.journal, err = openJournal(c.Dir, "gossip", applying(func(add gossipAdd) { n.insert(add) }))
 	if err != nil {
 		return nil, err
 	}

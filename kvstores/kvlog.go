@@ -83,17 +83,14 @@ type logNode struct {
 	changed chan struct{} // closed, and made anew, when what follows changes
 	upTo    int64         // records at lower places are to be made final at once
 	final   []json.RawMessage
-	digest  uint32             // of final
-	data    Machine            // kvskyros: what they come to
-	places  map[string]placing // of final records, by ID
+	digest  uint32           // of final
+	data    Machine          // kvskyros: what they come to
+	finalIn map[string]int64 // by ID, the view in which a final record was sent
 	view    logView
 	ended   context.Context // done when the view ends
 	end     context.CancelFunc
 	seq     sequencer
 }
-
-// placing is where a record became final, and in which view it was sent.
-type placing struct{ position, view int64 }
 
 // logStep is what an entry of Raft's log says: records become final in the
 // view; where Next is given, it also ends the view.
@@ -104,14 +101,15 @@ type logStep struct {
 }
 
 func newLogNode(c Config, keyed bool) (*logNode, error) {
-	n := &logNode{config: c, keyed: keyed, data: Machine{}, kick: make(chan struct{}, 1), changed: make(chan struct{}), places: map[string]placing{}}
+	n := &logNode{config: c, keyed: keyed, data: Machine{}, kick: make(chan struct{}, 1), changed: make(chan struct{}),
+		finalIn: map[string]int64{}}
 	if err := n.seq.open(c.Dir); err != nil {
 		return nil, err
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.ended, n.end = context.WithCancel(n.ctx)
 	var err error
-	n.raft, err = newRaftNode(c, raftFlavor{entry: raftHints, read: raftHints, whole: true, observe: n.observe})
+	n.raft, err = newRaftNode(c, raftFlavor{entry: raftHints, read: raftHints, observe: n.observe})
 	if err != nil {
 		return nil, errors.Join(err, n.seq.log.close())
 	}
@@ -132,8 +130,8 @@ func (n *logNode) observe(p placed) {
 		return
 	}
 	for _, r := range s.Records {
-		if _, known := n.places[r.ID]; !known {
-			n.places[r.ID] = placing{int64(len(n.final)), s.View}
+		if _, known := n.finalIn[r.ID]; !known {
+			n.finalIn[r.ID] = s.View
 			n.final = append(n.final, r.Value)
 			n.digest = extendDigest(n.digest, r.ID, r.Value)
 			n.carryOut(r)
@@ -146,7 +144,7 @@ func (n *logNode) observe(p placed) {
 		n.end()
 		n.ended, n.end = context.WithCancel(n.ctx)
 	}
-	n.seq.forget(n.places)
+	n.seq.forget(n.finalIn)
 	close(n.changed)
 	n.changed = make(chan struct{})
 }
@@ -217,10 +215,10 @@ func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) 
 	sent := false
 	for {
 		view, changed := n.now()
-		if at, known := n.placed(record.ID); known {
+		if sentIn, known := n.finalView(record.ID); known {
 			// It was sent before, and its places in the sequencers' logs say nothing
 			// where another log than the leader's was made final.
-			return n.config.withHints(okay(nil), map[string]any{"view": at.view})
+			return n.config.withHints(okay(nil), map[string]any{"view": sentIn})
 		}
 		if len(view.Members) > 0 && n.raft.Status().Ready {
 			sent = true
@@ -243,11 +241,11 @@ func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) 
 	}
 }
 
-func (n *logNode) placed(id string) (placing, bool) {
+func (n *logNode) finalView(id string) (int64, bool) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	at, known := n.places[id]
-	return at, known
+	view, known := n.finalIn[id]
+	return view, known
 }
 
 // appendQuestion and appendAnswer are the messages of an append.

@@ -24,15 +24,9 @@ type sequencer struct {
 
 // The kinds of records of a sequencer's log.
 const (
-	takenRecord byte = iota + 1
-	sealRecord
+	takenRecord byte = iota + 1 // an appendQuestion, with its record's place
+	sealRecord                  // the number of a view
 )
-
-// taken is a record as the log keeps it.
-type taken struct {
-	View   int64     `json:"view"`
-	Record logRecord `json:"record"`
-}
 
 // open reads the log back. What it holds of which view is known again once the
 // node has applied the entries that name the view.
@@ -51,7 +45,7 @@ func (s *sequencer) open(dir string) error {
 		case sealRecord:
 			err = errors.Join(err, json.Unmarshal(r.body, &s.sealed))
 		case takenRecord:
-			var t taken
+			var t appendQuestion
 			if err = errors.Join(err, json.Unmarshal(r.body, &t)); t.View != s.view.Number {
 				s.view, s.tail, s.place = logView{Number: t.View}, nil, map[string]int64{}
 			}
@@ -70,19 +64,14 @@ func (s *sequencer) begin(v logView) {
 		return
 	case v.Number > s.view.Number:
 		s.tail, s.place, s.next = nil, map[string]int64{}, v.Base
-		s.broken = errors.Join(s.broken, s.shorten())
+		// Of the log, only the seal is still needed.
+		s.broken = errors.Join(s.broken, s.log.replace([]walRecord{{sealRecord, marshal(s.sealed)}}))
 	}
 	s.view = v
 }
 
-// shorten drops what the log need not keep.
-func (s *sequencer) shorten() error {
-	tail := mapped(s.tail, func(r logRecord) walRecord { return walRecord{takenRecord, marshal(taken{s.view.Number, r})} })
-	return s.log.replace(append([]walRecord{{sealRecord, marshal(s.sealed)}}, tail...))
-}
-
 // forget drops what has become final.
-func (s *sequencer) forget(final map[string]placing) {
+func (s *sequencer) forget(final map[string]int64) {
 	s.tail = slices.DeleteFunc(s.tail, func(r logRecord) bool { _, known := final[r.ID]; return known })
 }
 
@@ -100,11 +89,11 @@ func (n *logNode) take(q appendQuestion) appendAnswer {
 	}
 	// What an earlier view made final is not taken again. What this one did, because
 	// the leader and most others were quicker, still gets its place in this log.
-	if at, known := n.places[q.Record.ID]; known && (n.keyed || at.view != q.View) {
+	if view, known := n.finalIn[q.Record.ID]; known && (n.keyed || view != q.View) {
 		return appendAnswer{}
 	}
 	q.Record.Index = s.next
-	s.log.add(takenRecord, marshal(taken(q)))
+	s.log.add(takenRecord, marshal(q))
 	if s.broken = s.log.sync(); s.broken != nil {
 		return appendAnswer{}
 	}

@@ -106,7 +106,7 @@ func TestLogLateSequencer(t *testing.T) {
 		view, _ := n.now()
 		n.mutex.Lock()
 		next := n.seq.next
-		n.places[late], n.places["old"] = placing{0, view.Number}, placing{0, view.Number - 1}
+		n.finalIn[late], n.finalIn["old"] = view.Number, view.Number-1
 		n.mutex.Unlock()
 		if a := n.take(appendQuestion{view.Number, logRecord{ID: "old"}}); a.Taken {
 			t.Errorf("final in an earlier view: %+v", a)
@@ -218,7 +218,7 @@ func TestLogServesThroughFailovers(t *testing.T) {
 func TestLogSequencerAfterAKill(t *testing.T) {
 	dir, view := t.TempDir(), logView{Number: 4, Base: 10}
 	start := func() *logNode {
-		n := &logNode{places: map[string]placing{}, view: view}
+		n := &logNode{finalIn: map[string]int64{}, view: view}
 		if err := n.seq.open(dir); err != nil {
 			t.Fatal(err)
 		}

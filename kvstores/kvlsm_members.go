@@ -32,10 +32,7 @@ type guests struct {
 func openGuests(dir string) (*guests, error) {
 	g := &guests{byNode: map[string]guest{}}
 	var err error
-	g.journal, err = openJournal(dir, "guests", decoding(func(member guest) error {
-		g.byNode[member.Node] = member
-		return nil
-	}))
+	g.journal, err = openJournal(dir, "guests", applying(func(member guest) { g.byNode[member.Node] = member }))
 	return g, err
 }
 

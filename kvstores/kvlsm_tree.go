@@ -40,13 +40,12 @@ type treeRecord struct {
 func openTree(c Config) (*tree, error) {
 	t := &tree{Config: c, table: Machine{}, recent: Machine{}, midway: func() { time.Sleep(rewriteTime) }}
 	into := func(level Machine) func([]byte) error {
-		return decoding(func(r treeRecord) error {
+		return applying(func(r treeRecord) {
 			if r.Header {
 				t.hasTable = true
 			} else {
 				level[r.Key] = t.valueOf(r)
 			}
-			return nil
 		})
 	}
 	var err error

@@ -36,10 +36,7 @@ func kvobjects() Store {
 		New: func(c Config) (_ Node, err error) {
 			n := &objectsNode{forwardNode: forwardNode{circle: newCircle(c)}, state: newObjects(c.Bug)}
 			if c.ID == n.leader() {
-				n.journal, err = openJournal(c.Dir, "objects", decoding(func(r timedRequest) error {
-					n.state.apply(r)
-					return nil
-				}))
+				n.journal, err = openJournal(c.Dir, "objects", applying(func(r timedRequest) { n.state.apply(r) }))
 			}
 			return n, err
 		},

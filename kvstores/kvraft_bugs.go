@@ -91,12 +91,11 @@ func (n *raftNode) answerEarly(entries []*raftpb.Entry) {
 	}
 	for _, e := range entries {
 		p, err := place(e)
-		if err != nil || p.command == nil || only != "" && p.F != only || len(n.waiting[p.operation()]) == 0 {
+		if err != nil || p.Request == nil || only != "" && p.F != only || len(n.waiting[p.operation()]) == 0 {
 			continue
 		}
-		r, known := n.speculate(p)
-		for _, a := range n.waiting[p.operation()] {
-			if known {
+		if r, known := n.speculate(p); known {
+			for _, a := range n.waiting[p.operation()] {
 				n.reply(a, r)
 			}
 		}
@@ -116,7 +115,7 @@ func (n *raftNode) speculate(p placed) (result, bool) {
 		return result{}, false
 	}
 	for _, e := range entries {
-		if before, err := place(e); err == nil && before.command != nil && before.Key == p.Key {
+		if before, err := place(e); err == nil && before.Request != nil && before.Key == p.Key {
 			guess.apply(before)
 		}
 	}

@@ -24,13 +24,12 @@ const (
 // to disk is taken together, so that one fsync serves it all.
 func (n *raftNode) run(ctx context.Context) {
 	defer close(n.ended)
-	ticker := time.NewTicker(raftTick)
-	defer ticker.Stop()
+	tick := time.Tick(raftTick)
 	for n.failure == nil {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-tick:
 			n.tick()
 		case a := <-n.requests:
 			n.accept(a)
@@ -142,7 +141,7 @@ func (n *raftNode) propose(a *asked) {
 		return // its client gave up
 	}
 	a.tick, a.term, a.lead = n.ticks, s.GetTerm(), s.Lead
-	data, err := json.Marshal(command{a.Request})
+	data, err := json.Marshal(a.Request)
 	if err == nil {
 		err = n.raw.Propose(data)
 	}
@@ -244,7 +243,7 @@ func (n *raftNode) drain() {
 				continue
 			}
 			r := n.state.apply(p)
-			if n.flavor.observe != nil && p.command != nil && r.Index == p.index {
+			if n.flavor.observe != nil && p.Request != nil && r.Index == p.index {
 				n.flavor.observe(p)
 			}
 			n.applied(p, r)
@@ -252,7 +251,7 @@ func (n *raftNode) drain() {
 		n.backlog, n.drained = nil, n.ticks
 	}
 	n.answerReads()
-	if n.failure == nil && !n.flavor.whole && n.state.Index >= n.saved+raftSnapshot {
+	if n.failure == nil && n.flavor.observe == nil && n.state.Index >= n.saved+raftSnapshot {
 		n.failure = n.compact(raftTail)
 	}
 }
@@ -261,7 +260,7 @@ func (n *raftNode) drain() {
 // do, as all have its one result. Without the table of clients
 // (apply-retry-twice) that is the first; a later one changes the state again.
 func (n *raftNode) applied(p placed, r result) {
-	if p.command == nil {
+	if p.Request == nil {
 		return
 	}
 	o := p.operation()

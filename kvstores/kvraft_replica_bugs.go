@@ -40,7 +40,7 @@ func (n *raftNode) suffersFrom(bug string) bool {
 // skips reports whether a bug keeps the node from applying a committed entry.
 func (n *raftNode) skips(p placed) bool {
 	skips := n.suffersFrom(stopApplying) && p.index > n.lastAtStart ||
-		n.suffersFrom(skipOnReplay) && p.command != nil && !n.hasSkipped
+		n.suffersFrom(skipOnReplay) && p.Request != nil && !n.hasSkipped
 	if skips && !n.hasSkipped {
 		n.hasSkipped = true
 		fmt.Fprintf(n.config.Log, "%s: did not apply entry %d\n", n.config.ID, p.index)

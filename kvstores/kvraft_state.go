@@ -7,10 +7,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// command is what an entry of the log says. Every proposal of one request says
-// the same: the replicated state goes by client and seq.
-type command struct{ Request }
-
 // operation names a request of a client; a retry has the same name.
 type operation struct {
 	client string
@@ -45,10 +41,11 @@ type raftState struct {
 	twice bool // the mistake apply-retry-twice: there is no table of clients
 }
 
-// placed is a command and its place in the log.
+// placed is a request and its place in the log. Every proposal of one request says
+// the same: the replicated state goes by client and seq.
 type placed struct {
 	term, index uint64
-	*command    // nil: a leader only marked the beginning of its term
+	*Request    // nil: a leader only marked the beginning of its term
 }
 
 // place reads an entry of the log.
@@ -57,8 +54,8 @@ func place(e *raftpb.Entry) (placed, error) {
 	if len(e.GetData()) == 0 {
 		return p, nil
 	}
-	p.command = new(command)
-	if err := json.Unmarshal(e.GetData(), p.command); err != nil {
+	p.Request = new(Request)
+	if err := json.Unmarshal(e.GetData(), p.Request); err != nil {
 		return p, fmt.Errorf("entry %d is not a command: %w", p.index, err)
 	}
 	return p, nil
@@ -67,17 +64,17 @@ func place(e *raftpb.Entry) (placed, error) {
 // apply carries out a command, once, and returns its result.
 func (s *raftState) apply(p placed) result {
 	s.Term, s.Index = p.term, p.index
-	if p.command == nil {
+	if p.Request == nil {
 		return result{}
 	}
 	if last, known := s.stored(p.operation()); known {
 		return last
 	}
 	_, held := s.Data[p.Key]
-	r := result{p.Seq, s.Data.Apply(p.Request), p.term, p.index}
+	r := result{p.Seq, s.Data.Apply(*p.Request), p.term, p.index}
 	s.Digest = extendDigest(s.Digest, p.Key, s.Data.Get(p.Key))
 	if s.Revisions != nil {
-		s.revise(p.Request, held, &r.Reply)
+		s.revise(*p.Request, held, &r.Reply)
 	}
 	if !s.twice {
 		s.Clients[p.Client] = r

@@ -333,7 +333,7 @@ func TestRaftReadWaitsUntilEnoughIsApplied(t *testing.T) {
 	if len(a.answer) > 0 || n.reads.asOf.Equal(early) {
 		t.Fatal("answered before entry 5 was applied")
 	}
-	n.state.apply(placed{term: 3, index: 5, command: &command{Request: Request{Client: "c", F: "put", Key: "x", In: json.RawMessage("7")}}})
+	n.state.apply(placed{term: 3, index: 5, Request: &Request{Client: "c", F: "put", Key: "x", In: json.RawMessage("7")}})
 	n.answerReads()
 	if len(a.answer) == 0 || !n.reads.asOf.Equal(early) {
 		t.Fatalf("not answered, or as of %v", n.reads.asOf)

@@ -54,10 +54,7 @@ type book struct {
 func openBook(dir string) (*book, error) {
 	b := &book{state: Machine{}}
 	var err error
-	b.journal, err = openJournal(dir, "book", decoding(func(r Request) error {
-		b.state.Apply(r)
-		return nil
-	}))
+	b.journal, err = openJournal(dir, "book", applying(func(r Request) { b.state.Apply(r) }))
 	return b, err
 }
 

@@ -239,11 +239,10 @@ func (s *split) choose(before []string, heard, unheard bool) {
 	}
 	close(s.change)
 	s.change = make(chan struct{})
-	switch leader {
-	case s.ID:
+	if leader == s.ID {
 		fmt.Fprintf(s.Log, "%s: the leader is lost, %s leads\n", s.ID, s.ID)
 		s.reign()
-	default:
+	} else {
 		fmt.Fprintf(s.Log, "%s: %s leads\n", s.ID, leader)
 		s.leader, s.epoch, s.index, s.recent = leader, "", 0, nil
 	}

@@ -37,10 +37,7 @@ type commitLog struct {
 // open restores the log from the journal in dir. If dir is "", there is no journal.
 func (l *commitLog) open(dir string) (err error) {
 	l.byKey = map[string][]int{}
-	l.journal, err = openJournal(dir, "commits", decoding(func(t commit) error {
-		l.add(t)
-		return nil
-	}))
+	l.journal, err = openJournal(dir, "commits", applying(l.add))
 	return err
 }
 

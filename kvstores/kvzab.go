@@ -202,7 +202,7 @@ func (z *zab) rewrite() error {
 
 // rest puts off this node's own attempt to lead; held.
 func (z *zab) rest() {
-	z.patience = time.Now().Add(zabSilent + time.Duration(rand.Int64N(int64(zabSilent))))
+	z.patience = time.Now().Add(zabSilent + rand.N(zabSilent))
 }
 
 func (z *zab) Do(ctx context.Context, r Request) Reply {
@@ -245,7 +245,7 @@ func (z *zab) read(ctx context.Context, r Request, carried int64) Reply {
 
 // await waits until the writes up to zxid are applied; held, but not while it waits.
 func (z *zab) await(ctx context.Context, zxid int64) bool {
-	for z.applied() < zxid {
+	for z.applied() < zxid && ctx.Err() == nil {
 		moved := z.moved
 		z.lock.Unlock()
 		select {
@@ -253,11 +253,8 @@ func (z *zab) await(ctx context.Context, zxid int64) bool {
 		case <-moved:
 		}
 		z.lock.Lock()
-		if ctx.Err() != nil {
-			return z.applied() >= zxid
-		}
 	}
-	return true
+	return z.applied() >= zxid
 }
 
 // zxided adds the hint of an answer, which the client also carries.

@@ -22,9 +22,8 @@ type raftFlavor struct {
 	logged bool
 	// stale is how stale reads may be; nil: not at all.
 	stale *staleness
-	// whole: the log is never cut, because observe is not in the snapshot: it is
-	// told of every command that is carried out, in the loop, and must be quick.
-	whole   bool
+	// observe, if set, is told of every command that is carried out, in the loop, and must
+	// be quick. The log is then never cut, because what observe knows is not in the snapshot.
 	observe func(placed)
 }
 

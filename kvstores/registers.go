@@ -54,10 +54,9 @@ func (m registerMap) put(v version) version {
 func openRegisters(dir string) (*registers, error) {
 	g := &registers{held: registerMap{}, shown: registerMap{}}
 	var err error
-	g.journal, err = openJournal(dir, "registers", decoding(func(v version) error {
+	g.journal, err = openJournal(dir, "registers", applying(func(v version) {
 		g.held.put(v)
 		g.shown.put(v)
-		return nil
 	}))
 	return g, err
 }
