@@ -78,7 +78,7 @@ func Run(
 	}
 	unmeasured := 0
 	if withHints {
-		if unmeasured, err = benchHints(ctx, console, runner, hintFiles); err != nil {
+		if unmeasured, err = benchHints(ctx, runner, hintFiles); err != nil {
 			return err
 		}
 	}

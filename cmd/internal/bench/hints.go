@@ -44,21 +44,21 @@ type hintsRun struct {
 
 // benchHints measures the histories in files, or the suite's own scenarios if there are none, and prints the
 // table. missing is how many scenarios an interrupt left unmeasured.
-func benchHints(ctx context.Context, console *cli.Console, r *runner, files []string) (missing int, err error) {
+func benchHints(ctx context.Context, r *runner, files []string) (missing int, err error) {
 	// The defaults of this suite must not reach the suites that follow, so the runner gets a copy of the options.
 	opts := *r.flags
 	defer func(shared *Options) { r.flags = shared }(r.flags)
 	r.flags = &opts
 	opts.applyHintsDefaults(len(files) > 0)
 	// --paper and --long add more variants. The progress line belongs to no file, hence the empty path.
-	h := &hintsRun{runner: r, variants: hintVariants(opts.Paper || opts.Long), progress: console.NewProgress("")}
+	h := &hintsRun{runner: r, variants: hintVariants(opts.Paper || opts.Long), progress: r.console.NewProgress("")}
 	defer h.progress.Clear()
 	scenarios, err := h.scenarios(ctx, files)
 	if err != nil {
 		return 0, err
 	}
 	if !h.progress.Live() { // there is no terminal on which to draw progress
-		console.Say("measuring %s, with up to %v for each check", phrase.Count(len(scenarios), "case"), opts.Budget)
+		r.console.Say("measuring %s, with up to %v for each check", phrase.Count(len(scenarios), "case"), opts.Budget)
 	}
 	h.setUpTable(ctx, scenarios)
 	for i := 0; i < len(scenarios) && ctx.Err() == nil; i++ {

@@ -210,7 +210,7 @@ func (r *runner) compare(row *benchRow, job *benchJob) error {
 	got := row.ours[len(row.ours)-1].Verdict
 	want := impliedVerdict(job)
 	who := "the generator expects"
-	if len(row.theirs) == len(row.ours) && len(row.theirs) > 0 {
+	if len(row.theirs) == len(row.ours) {
 		if them := row.theirs[len(row.theirs)-1].Verdict; them != "unknown" && (want == "" || want == got) {
 			want, who = them, "the other checker says"
 		}

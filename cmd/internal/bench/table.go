@@ -20,7 +20,7 @@ func benchMarkdown(name string, rows []benchRow) string {
 	} else {
 		rowsMarkdown(&b, rows)
 	}
-	b.WriteString("\n" + summary(rows))
+	b.WriteString("\n" + summary(rows) + rivalSummary(rows))
 	return b.String()
 }
 
@@ -139,7 +139,6 @@ func matrixCell(r *benchRow) string {
 
 // summary says in words what the targets ask of the rows.
 func summary(rows []benchRow) string {
-	var b strings.Builder
 	undecided, worst, slowest := 0, 0.0, ""
 	for i := range rows {
 		r := &rows[i]
@@ -150,9 +149,8 @@ func summary(rows []benchRow) string {
 			worst, slowest = t, r.name
 		}
 	}
-	fmt.Fprintf(&b, "- %s, %d undecided; the slowest takes %s ms (%s)\n", phrase.Count(len(rows), "case"), undecided, milliseconds(worst), slowest)
-	b.WriteString(rivalSummary(rows))
-	return b.String()
+	return fmt.Sprintf("- %s, %d undecided; the slowest takes %s ms (%s)\n",
+		phrase.Count(len(rows), "case"), undecided, milliseconds(worst), slowest)
 }
 
 func rivalSummary(rows []benchRow) string {

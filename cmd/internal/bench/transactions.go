@@ -59,11 +59,9 @@ func scanCases() (cases []benchCase) {
 		// The simulated store gives snapshot isolation, instead of running transactions one at a time.
 		snapshots.Isolation = "snapshot"
 		add := func(level, what string, s gen.Shape) {
-			cases = append(cases, benchCase{
-				suite: "scans",
-				name:  fmt.Sprintf("%d keys, %s, %s", keys, what, level),
-				job:   benchJob{Shape: &s, Level: level},
-			})
+			c := shaped("scans", fmt.Sprintf("%d keys, %s, %s", keys, what, level), s)
+			c.job.Level = level
+			cases = append(cases, c)
 		}
 		add("serializable", "a serial store", s)
 		add("serializable", "one phantom", withPhantom)

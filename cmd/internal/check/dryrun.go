@@ -59,13 +59,10 @@ func DryRun(ctx context.Context, console *cli.Console, opts *Options, files []st
 			return cli.Unwritten(err)
 		}
 	}
-	if code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	if !opts.JSON {
+	if code == cli.ExitConsistent && !opts.JSON {
 		console.PrintLine("Nothing was checked. If this is what you meant, run the command again without --dry-run.")
 	}
-	return nil
+	return cli.Ending(code)
 }
 
 // suggestDryRun points to --dry-run if a result is typical of a misread history: a value that nobody wrote, or a check

@@ -79,9 +79,7 @@ func failureText(result *report.Input) string {
 		return result.Err.Error()
 	}
 	var b strings.Builder
-	if err := report.Text(&b, result, report.Options{}); err != nil {
-		return err.Error()
-	}
+	_ = report.Text(&b, result, report.Options{}) // writing to a strings.Builder cannot fail
 	return strings.TrimSpace(b.String())
 }
 

@@ -29,11 +29,11 @@ func placeSite(path string, files []string) (s site, err error) {
 	switch _, missing := os.Stat(path); {
 	case path == "":
 		return s, nil
-	case path == "-": // CheckOutputs refuses it
+	case !folder || path == "-": // CheckOutputs refuses "-"
 		s.pages = []string{path}
-	case folder && !cli.IsDir(path) && (missing == nil || isHTMLName(path)):
+	case !cli.IsDir(path) && (missing == nil || isHTMLName(path)):
 		return s, cli.Usagef("--html %s: several histories need a directory, e.g. --html reports", path)
-	case folder:
+	default:
 		if err := os.MkdirAll(path, 0o755); err != nil {
 			return s, cli.Usagef("--html: %v", err)
 		}
@@ -41,8 +41,6 @@ func placeSite(path string, files []string) (s site, err error) {
 		for _, name := range pageNames(files) {
 			s.pages = append(s.pages, filepath.Join(path, name))
 		}
-	default:
-		s.pages = []string{path}
 	}
 	return s, nil
 }

@@ -162,8 +162,8 @@ func (s *suggester) isUsual(h *hint, reads bool) bool {
 	eligible := 0
 	for f, n := range withHint {
 		if n > 0 {
-			have = have + n
-			eligible = eligible + total[f]
+			have += n
+			eligible += total[f]
 		}
 	}
 	return have > 0 && 2*have >= eligible
@@ -183,7 +183,7 @@ func (s *suggester) counterNamesOf(h *hint) []string {
 			names[name] = true
 		}
 	}
-	if len(names) == 0 || len(names)*s.view.N > maxEntries || !usableInRule(h.Name) {
+	if len(names)*s.view.N > maxEntries || !usableInRule(h.Name) {
 		return nil
 	}
 	return slices.Sorted(maps.Keys(names))

@@ -102,10 +102,7 @@ func (c *concurrentPairs) describeOrdered(sources []order.Source) string {
 
 // String describes the pairs, as in "40 pairs of concurrent operations on the same key".
 func (c *concurrentPairs) String() string {
-	text := phrase.Number(c.total) + " pairs of concurrent operations"
-	if c.total == 1 {
-		text = "1 pair of concurrent operations"
-	}
+	text := phrase.Counted(c.total, "pair", "pairs") + " of concurrent operations"
 	if !c.allKeys {
 		text += " on the same key"
 	}

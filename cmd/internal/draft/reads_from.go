@@ -7,6 +7,8 @@ package draft
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // readsFrom says that the hint read of a read equals the hint write of the write whose value it returned.
@@ -25,15 +27,14 @@ func (s *suggester) readsFromHints(key *sortKey) (list []readsFrom) {
 	}
 	// A hint that already places reads in the order would add nothing.
 	usableOnReads := func(h *hint) bool { return usable(h) && h.onReads && !slices.Contains(key.read, h) }
-	reads := slices.DeleteFunc(completedOps(s.view, s.view.Positions()), func(op int32) bool { return !s.isRead(op) })
+	reads := algo.Filter(completedOps(s.view, s.view.Positions()), s.isRead)
 	stride := 1 + len(reads)/1000
 	type version struct {
 		storeKey int32
 		number   int64 // the value of a hint
 	}
 	// The hints of the order come first, so that they win if two pairs match equally often.
-	others := slices.DeleteFunc(slices.Clone(s.hints), func(h *hint) bool { return slices.Contains(key.write, h) })
-	for _, w := range slices.Concat(key.write, others) {
+	for _, w := range algo.AppendNew(slices.Clone(key.write), s.hints...) {
 		if !usable(w) || !w.onWrites || !slices.ContainsFunc(s.hints, usableOnReads) {
 			continue
 		}

@@ -6,7 +6,6 @@ package draft
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 	"pinyon/oracles"
@@ -89,7 +89,7 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 	if len(parentHint) > 0 {
 		// Make each member of an object a hint of its own. The check that follows serves only to decode the
 		// history again with those hints, so it may explore a single state.
-		history.AdoptHints(r.Report.Raw, slices.Sorted(maps.Keys(parentHint)))
+		history.AdoptHints(r.Report.Raw, algo.SortedKeys(parentHint))
 		r, err = pinyon.CheckRaw(ctx, r.Report.Raw, pinyon.Options{Definitions: r.Definitions, MaxStates: 1, Allow: o.Allow})
 		if err != nil {
 			return Suggestion{}, err
@@ -138,9 +138,7 @@ func newSuggester(subject *spec.Subject, level consistency.Level, parentHint map
 		allPairs:     findConcurrentPairs(v, true, maxPairs),
 	}
 	s.hints = s.findHints()
-	s.crossKeyPairs = slices.DeleteFunc(slices.Clone(s.allPairs.pairs), func(p pair) bool {
-		return v.Key[p.a] == v.Key[p.b]
-	})
+	s.crossKeyPairs = algo.Filter(s.allPairs.pairs, func(p pair) bool { return v.Key[p.a] != v.Key[p.b] })
 	// Not every level is defined by an order. Without one, no pair can refute a candidate, and only checks can.
 	rules := order.NewRules(v)
 	if level.Order != nil && level.Order(v, rules) == nil {

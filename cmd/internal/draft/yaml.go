@@ -147,9 +147,7 @@ func (s *suggester) commentedYAML(c *candidate) string {
 		text += "# Not used: " + phrase.Join(unused, ", ", yamlName) +
 			". If your store's order can depend on an unused hint, add that hint, or you may get false positives.\n"
 	}
-	constant := slices.DeleteFunc(slices.Clone(s.hints), func(h *hint) bool {
-		return h.varies || !h.onWrites || h.counterNames != nil
-	})
+	constant := algo.Filter(s.hints, func(h *hint) bool { return !h.varies && h.onWrites && h.counterNames == nil })
 	if len(constant) > 0 && c.write != nil && c.hardRules() == nil {
 		text += "# Never changed: " + phrase.Join(constant, ", ", func(h *hint) string { return yamlName(h.Name) }) +
 			". If numbers restart in a new term or epoch, sort by that first.\n"

@@ -30,7 +30,7 @@ func speedUp(without, with Cell) ratio {
 	case with.unfinished():
 		return ratio{times: without.Seconds / with.Seconds, bound: "<"}
 	}
-	return ratio{times: without.Seconds / with.Seconds, bound: ""}
+	return ratio{times: without.Seconds / with.Seconds}
 }
 
 // String writes the ratio for the table, as in "> 120x".
@@ -108,7 +108,7 @@ func (t Table) Summary() []string {
 		{name: UniqueValues, opening: "If values are unique, there is little to search for: with hints, Pinyon is "},
 		{name: NeedsSearch, opening: "If reads do not identify their writes, Pinyon must search: with hints, it is "},
 	} {
-		rows := slices.DeleteFunc(slices.Clone(t.Rows), func(r Row) bool { return r.Group != group.name })
+		rows := algo.Filter(t.Rows, func(r Row) bool { return r.Group == group.name })
 		if len(rows) > 0 {
 			sentences = append(sentences, group.opening+describeEffect(rows, Pinyon, PinyonHints)+".")
 		}
