@@ -161,10 +161,7 @@ func (t *fileTest) inPairs(work func(pair) bool) (chances int) {
 
 // sleep waits, and reports whether the test goes on.
 func (t *fileTest) sleep(d time.Duration) bool {
-	select {
-	case <-t.running.Done():
-	case <-time.After(d):
-	}
+	sleep(d, t.running.Done())
 	return t.running.Err() == nil
 }
 

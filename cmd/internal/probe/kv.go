@@ -73,9 +73,7 @@ func runKV(ctx context.Context, p *probe) {
 		if level != compareAndSet && level != primary && p.stateOf(level) == "" {
 			f := everywhere.finding(ctx, level, level)
 			f.Meaning = "Across all endpoints, " + meaningOfLevel(level) + "."
-			f.Claimed = !slices.ContainsFunc(promises, func(promise string) bool {
-				return !consistency.Implies(promise, level)
-			})
+			f.Claimed = algo.All(promises, func(promise string) bool { return consistency.Implies(promise, level) })
 			p.addFinding(f)
 		}
 	}

@@ -108,11 +108,14 @@ func (t *trial) restKey(key history.Value) {
 	t.traffic.mutex.Lock()
 	ready := t.traffic.lastWrite[key].Add(keyRest)
 	t.traffic.mutex.Unlock()
-	if wait := time.Until(ready); wait > 0 {
-		select {
-		case <-time.After(wait):
-		case <-t.interrupted:
-		}
+	sleep(time.Until(ready), t.interrupted)
+}
+
+// sleep waits for the time d, or until stopped is closed.
+func sleep(d time.Duration, stopped <-chan struct{}) {
+	select {
+	case <-time.After(d):
+	case <-stopped:
 	}
 }
 

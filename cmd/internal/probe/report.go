@@ -126,12 +126,12 @@ type Report struct {
 // a claimed one is untested, none held, or the probe IsPartial. Else it is consistent.
 func (r *Report) Verdict() pinyon.Kind {
 	switch {
-	case algo.Count(r.Findings, func(f Finding) bool { return f.Fails() && f.State == Broken }) > 0:
+	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Fails() && f.State == Broken }):
 		return pinyon.Violation
 	case r.Interrupted:
 		return pinyon.Unknown
-	case algo.Count(r.Findings, func(f Finding) bool { return f.Fails() || f.Claimed && f.State == Untested }) > 0,
-		algo.Count(r.Findings, func(f Finding) bool { return f.State == Held }) == 0, r.IsPartial:
+	case slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Fails() || f.Claimed && f.State == Untested }),
+		!slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.State == Held }), r.IsPartial:
 		return pinyon.Vacuous
 	}
 	return pinyon.Consistent
@@ -144,7 +144,7 @@ func (r *Report) failsOn(f Finding) bool {
 
 // Unmet reports whether the probe fails without a violation, because a required guarantee is untested or unsupported.
 func (r *Report) Unmet() bool {
-	return algo.Count(r.Findings, r.failsOn) > 0 && r.Verdict() != pinyon.Violation
+	return slices.ContainsFunc(r.Findings, r.failsOn) && r.Verdict() != pinyon.Violation
 }
 
 // Crashed reports whether the probe fails because a node exited by itself. A violation takes precedence, as in a run.

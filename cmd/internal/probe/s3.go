@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
-	"pinyon/engine/history/suggest"
 	"pinyon/internal/phrase"
 )
 
@@ -124,10 +124,8 @@ func acceptS3(name string) error {
 // unknownGuarantee returns the error for a name that is not among the known ones. It suggests a similar name, or
 // else lists them all, followed by the text more.
 func unknownGuarantee(name string, known []string, more string) error {
-	if near := suggest.Closest(name, known); near != "" {
-		return fmt.Errorf("unknown guarantee %q; did you mean %s?", name, near)
-	}
-	return fmt.Errorf("unknown guarantee %q; expected one of %s%s", name, strings.Join(known, ", "), more)
+	expected := "expected one of " + strings.Join(known, ", ") + more
+	return fmt.Errorf("unknown guarantee %q%s", name, cli.DidYouMean(name, known, expected))
 }
 
 // runS3 tests each guarantee in turn. After an interrupt, or once reads fail, the rest are untested.

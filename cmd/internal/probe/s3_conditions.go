@@ -121,7 +121,7 @@ func (a *s3Test) createRace(round int) int {
 
 // replaceRace plays a round of races to replace a value, and returns the number of chances.
 func (a *s3Test) replaceRace(round int) int {
-	return a.trial.race(round, raceConfig{create: false, prepare: a.prepareWrite, after: a.readBack})
+	return a.trial.race(round, raceConfig{prepare: a.prepareWrite, after: a.readBack})
 }
 
 // deleteRace conditionally deletes an object while another client replaces it, and reports whether the two competed.

@@ -189,8 +189,7 @@ func (a *s3Test) multipart() Finding {
 // list returns the operation that lists the keys which begin with prefix. The adapter asks for five keys on each
 // page. Every prefix ends in a slash, because Amazon's directory buckets list no other prefixes.
 func list(prefix history.Value) harness.Operation {
-	in, _ := history.Object(history.Member{Key: history.String("prefix"), Value: prefix})
-	return harness.Operation{F: "list", In: in}
+	return harness.Operation{F: "list", In: jsonObject("prefix", prefix)}
 }
 
 // listAfterWrite creates two objects, deletes one and overwrites the other, with a listing after each change.

@@ -57,22 +57,25 @@ type actor struct {
 	err           string // the error that ended the transaction, or ""
 }
 
-// stepOf turns a move such as "w x 11" into a step of a transaction, such as ["w", "PREFIXx", 11]. The move "scan"
+// stepsOf turns each move such as "w x 11" into a step of a transaction, such as ["w", "PREFIXx", 11]. The move "scan"
 // reads all keys under the prefix, and "scan 3" those whose values are multiples of 3.
-func stepOf(prefix, move string) history.Value {
-	// Pad the words, since a move may have no key or no value.
-	words := append(strings.Fields(move), "", "")
-	target := history.String(prefix + words[1])
-	value := history.Null
-	if n, err := strconv.ParseInt(words[2], 10, 64); err == nil {
-		value = history.Int(n)
+func stepsOf(prefix string, moves ...string) (steps []history.Value) {
+	for _, move := range moves {
+		// Pad the words, since a move may have no key or no value.
+		words := append(strings.Fields(move), "", "")
+		target := history.String(prefix + words[1])
+		value := history.Null
+		if n, err := strconv.ParseInt(words[2], 10, 64); err == nil {
+			value = history.Int(n)
+		}
+		if words[0] == "scan" && words[1] == "" {
+			target = jsonObject("prefix", history.String(prefix))
+		} else if words[0] == "scan" {
+			target = jsonObject("prefix", history.String(prefix), "where", history.String("value % "+words[1]+" == 0"))
+		}
+		steps = append(steps, history.Array(history.String(words[0]), target, value))
 	}
-	if words[0] == "scan" && words[1] == "" {
-		target = jsonObject("prefix", history.String(prefix))
-	} else if words[0] == "scan" {
-		target = jsonObject("prefix", history.String(prefix), "where", history.String("value % "+words[1]+" == 0"))
-	}
-	return history.Array(history.String(words[0]), target, value)
+	return steps
 }
 
 // jsonObject builds a JSON object. Its arguments alternate between a name (a string) and a value (a history.Value).
@@ -113,7 +116,7 @@ func (s *isolationTest) play(name string, sc scenario, attempt int) (result scen
 	t.together(len(actors)+1, func(_ int, c *client) { c.doUnrecorded(ping) })
 	prefix := fmt.Sprintf("t%s/", t.newValue().Text())
 	// transact runs and records a whole transaction in one request.
-	setup := s.transact(t.client(0), w, stepOf(prefix, w.write+" x 10"), stepOf(prefix, w.write+" y 20"))
+	setup := s.transact(t.client(0), w, stepsOf(prefix, w.write+" x 10", w.write+" y 20"))
 	result.path = t.path
 	if !setup.ok() {
 		result.otherError = cmp.Or(setup.Error, "no connection")
@@ -212,10 +215,8 @@ func (a *actor) collectFinished() (over bool) {
 // of the adapter's "begin".
 func (a *actor) act(prefix string, beginning history.Value) {
 	defer close(a.done)
-	var steps, results []history.Value
-	for _, move := range a.moves[:len(a.moves)-1] {
-		steps = append(steps, stepOf(prefix, move))
-	}
+	steps := stepsOf(prefix, a.moves[:len(a.moves)-1]...)
+	var results []history.Value
 	<-a.allowed
 	// recordCall only writes the call to the history, and returns the function that writes its result.
 	recordEnd := a.recordCall(harness.Operation{F: "txn", In: history.Array(steps...)})

@@ -13,7 +13,7 @@ import (
 
 // This file generates the random load of the SQL suite: short transactions from several clients on a few keys. It
 // can find anomalies that no fixed scenario provokes. Transactions are written as moves, such as "r x" (read x) or
-// "w x 11" (write 11 to x), which stepOf turns into the adapter's steps.
+// "w x 11" (write 11 to x), which stepsOf turns into the adapter's steps.
 
 // In each round of the load, loadClients clients run loadTransactions transactions each, on new keys.
 const (
@@ -39,7 +39,7 @@ func (s *isolationTest) beginInput(w workload, more ...any) history.Value {
 }
 
 // transact runs a whole transaction in one request to the adapter, and records it.
-func (s *isolationTest) transact(c *client, w workload, steps ...history.Value) timedResult {
+func (s *isolationTest) transact(c *client, w workload, steps []history.Value) timedResult {
 	// The history calls the operation "txn", and the adapter "transact". end records the result.
 	end := c.recordCall(harness.Operation{F: "txn", In: history.Array(steps...)})
 	return end(c.doUnrecorded(harness.Operation{F: "transact", In: s.beginInput(w, "steps", history.Array(steps...))}))
@@ -57,11 +57,8 @@ func (s *isolationTest) load(ctx context.Context, w workload, duration time.Dura
 		t.together(loadClients, func(i int, c *client) {
 			random := rand.New(rand.NewPCG(seed, uint64(i)))
 			for n := range loadTransactions {
-				var steps []history.Value
-				for _, move := range t.randomMoves(random, w, i, n) {
-					steps = append(steps, stepOf(prefix, move))
-				}
-				results[i][n] = s.transact(c, w, steps...)
+				steps := stepsOf(prefix, t.randomMoves(random, w, i, n)...)
+				results[i][n] = s.transact(c, w, steps)
 			}
 		})
 		for i, own := range results {

@@ -118,10 +118,7 @@ func (t *trial) rounds(ctx context.Context, duration time.Duration, round func(n
 		}
 		// rate is the operations per second to aim for: --rate, or less while the store throttles.
 		timeAtRate := time.Duration(float64(t.sent-sentBefore) / t.rate() * float64(time.Second))
-		select {
-		case <-ctx.Done():
-		case <-time.After(timeAtRate - time.Since(began)):
-		}
+		sleep(timeAtRate-time.Since(began), ctx.Done())
 		overtime := time.Since(start) - duration
 		if overtime >= 0 && (t.chances >= minChances || idleRounds >= maxIdleRounds) || overtime >= t.Timeout ||
 			t.chances == 0 && t.unsupportedError != "" {
