@@ -117,7 +117,12 @@ func flagsToRecord(cmd *cobra.Command) (list []string) {
 
 // given reports whether the flag with this name was set, by the user or by the run.yaml of a repeated run.
 func (f *Flags) given(name string) bool {
-	return slices.ContainsFunc(f.givenFlags, func(s string) bool { return strings.HasPrefix(s, name+"=") })
+	return slices.ContainsFunc(f.givenFlags, setsName(name))
+}
+
+// setsName returns a test for the flags or store options, each NAME=VALUE, that have this name.
+func setsName(name string) func(setting string) bool {
+	return func(setting string) bool { return strings.HasPrefix(setting, name+"=") }
 }
 
 // config validates the flags, loads the files that they name, and returns the configuration for the harness.

@@ -8,6 +8,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report/page"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -28,11 +29,8 @@ func About(dir string, flags ...string) (o page.Options) {
 		}
 	}
 	if flags != nil || again(cmd, dir) == nil {
-		o.Store = cmp.Or(f.Store, f.Cluster, f.Adapter)
+		o.Store = cmp.Or(f.Store, f.Cluster, f.Adapter, strings.Join(f.URLs, ", "))
 		o.Record = cli.Repeat(cli.Given(cmd), "run").String()
-		if o.Store == "" {
-			o.Store = strings.Join(f.URLs, ", ")
-		}
 		o.Facts = []page.Fact{{Name: "bug", Value: f.Bug}, {Name: "load", Value: f.load()}}
 	}
 	if faults, _ := harness.ReadFaults(dir); faults != nil { // the verdict needs no page
@@ -77,12 +75,9 @@ func faultFacts(faults []harness.Evidence, endless bool) []page.Fact {
 	if len(faults) > 0 && faults[0].Unrecorded() {
 		return []page.Fact{{Name: name, Value: fmt.Sprintf("%d planned; the run is incomplete", len(faults))}}
 	}
-	var verified int
+	verified := algo.Count(faults, func(e harness.Evidence) bool { return e.Verified })
 	var inside, effects, packets []string
 	for _, e := range faults {
-		if e.Verified {
-			verified++
-		}
 		if e.Effect != "" {
 			effects = append(effects, e.Hits+": "+e.Effect)
 		}

@@ -23,9 +23,7 @@ import (
 // untrustedFlags returns the sorted names of the flags in use that a run.yaml may not supply.
 func (f *Flags) untrustedFlags() (names []string) {
 	// The store option "writable" overrides Pinyon's own judgment of which endpoints it may write to.
-	overridesWritable := slices.ContainsFunc(f.StoreOptions, func(option string) bool {
-		return strings.HasPrefix(option, "writable=")
-	})
+	overridesWritable := slices.ContainsFunc(f.StoreOptions, setsName("writable"))
 	// Adapter is the flag --target, a command line. Server is the path of a server program.
 	_, faultFiles := f.faults.parse()
 	inUse := map[string]bool{

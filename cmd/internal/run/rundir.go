@@ -31,15 +31,13 @@ func NewRunDir(out string, seed uint64) (string, error) {
 		return "", cannotSave(err)
 	}
 	dir := filepath.Join(out, name)
-	for n := 2; ; n++ {
-		err := os.Mkdir(dir, 0o755)
-		if err == nil {
-			break
-		}
-		if !errors.Is(err, fs.ErrExist) {
-			return "", cannotSave(err)
-		}
+	err := os.Mkdir(dir, 0o755)
+	for n := 2; errors.Is(err, fs.ErrExist); n++ {
 		dir = filepath.Join(out, name+"-"+strconv.Itoa(n))
+		err = os.Mkdir(dir, 0o755)
+	}
+	if err != nil {
+		return "", cannotSave(err)
 	}
 	linkLatest(out, filepath.Base(dir))
 	return dir, nil
@@ -80,7 +78,7 @@ func (f *Flags) keep(c *harness.Config) error {
 		return err
 	}
 	pin := func(flag string, names ...string) (paths []string) {
-		f.givenFlags = slices.DeleteFunc(f.givenFlags, func(s string) bool { return strings.HasPrefix(s, flag+"=") })
+		f.givenFlags = slices.DeleteFunc(f.givenFlags, setsName(flag))
 		for _, name := range names {
 			f.givenFlags, paths = append(f.givenFlags, flag+"="+name), append(paths, inRun(c.Dir, flag, name))
 		}

@@ -3,7 +3,6 @@ package run
 // This file keeps secrets out of the flags that a run saves and prints.
 
 import (
-	"slices"
 	"strings"
 
 	"pinyon/cmd/internal/cli"
@@ -32,6 +31,5 @@ func (f *Flags) flagsWithSecrets() (names []string) {
 			names = append(names, name)
 		}
 	}
-	slices.Sort(names)
 	return names
 }

@@ -45,7 +45,7 @@ func Draw(
 	workload, options := harness.SwarmSetup(claim, given.Seed, workload, givenOptions)
 	drawn := &harness.Draw{Workload: unlessGiven(store.Workload, workload), Options: map[string]string{}}
 	for name, value := range options {
-		if !slices.ContainsFunc(store.StoreOptions, setsOption(name)) {
+		if !slices.ContainsFunc(store.StoreOptions, setsName(name)) {
 			drawn.Options[name] = value
 		}
 	}
@@ -73,11 +73,6 @@ func unlessGiven[T comparable](given, drawn T) (value T) {
 		return drawn
 	}
 	return value
-}
-
-// setsOption returns a test for the values of --option that set the named option.
-func setsOption(name string) func(option string) bool {
-	return func(option string) bool { return strings.HasPrefix(option, name+"=") }
 }
 
 // OpenDrawn is target.Open with the workload and the options that were drawn. nodes is 0 unless the user gave it.
@@ -125,7 +120,7 @@ func drawnFlags(drawn *harness.Draw) (flags []string) {
 func WithDrawn(flags []string, drawn *harness.Draw) []string {
 	for _, flag := range drawnFlags(drawn) {
 		if name, _, _ := strings.Cut(flag, "="); name != "option" {
-			flags = slices.DeleteFunc(flags, func(other string) bool { return strings.HasPrefix(other, name+"=") })
+			flags = slices.DeleteFunc(flags, setsName(name))
 		}
 		flags = append(flags, flag)
 	}
@@ -135,8 +130,7 @@ func WithDrawn(flags []string, drawn *harness.Draw) []string {
 // CommandLineOf returns what was drawn as it would stand on a command line, with one element for each flag. It leaves
 // out drawn.Faults, which no seed chooses: that field only keeps an earlier release's sweep on swarm-1.
 func CommandLineOf(drawn *harness.Draw) []string {
-	namesFaults := func(flag string) bool { return strings.HasPrefix(flag, "faults=") }
-	return phrase.Each(slices.DeleteFunc(drawnFlags(drawn), namesFaults), asTyped)
+	return phrase.Each(slices.DeleteFunc(drawnFlags(drawn), setsName("faults")), asTyped)
 }
 
 // asTyped turns NAME=VALUE into --NAME VALUE, quoted for a shell.
@@ -190,7 +184,7 @@ func setFlags(cmd *cobra.Command, flags []string) error {
 // optionsToInherit returns the store options of an earlier run that f does not set, each as option=NAME=VALUE.
 func (f *Flags) optionsToInherit(earlier *Flags) (flags []string) {
 	for _, option := range earlier.StoreOptions {
-		if name, _, _ := strings.Cut(option, "="); !slices.ContainsFunc(f.StoreOptions, setsOption(name)) {
+		if name, _, _ := strings.Cut(option, "="); !slices.ContainsFunc(f.StoreOptions, setsName(name)) {
 			flags = append(flags, "option="+option)
 		}
 	}
@@ -230,7 +224,7 @@ func loadSettingsOfSchedule(console *cli.Console, cmd *cobra.Command, f *Flags) 
 		return err
 	}
 	// The schedule may be somebody else's, so it must not choose the server's arguments. Swarm never draws those.
-	inherited := slices.DeleteFunc(f.optionsToInherit(recorded), setsOption("option=flags"))
+	inherited := slices.DeleteFunc(f.optionsToInherit(recorded), setsName("option=flags"))
 	settings := []string{"workload", "nodes", "clients", "moving-clients", "keys", "rate", "mix", "seed"}
 	for _, flag := range recorded.givenFlags {
 		name, _, _ := strings.Cut(flag, "=")
