@@ -20,6 +20,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 )
@@ -55,7 +56,7 @@ func (opts *Options) markOutputs(console *cli.Console) {
 	}
 	if !maps.Equal(marked, recorded.Files) {
 		recorded.Files = marked
-		_ = recorded.save(path) // without the marks, the next command is refused with advice
+		_ = saveJSON(path, output.SweepSettings, recorded) // without the marks, the next command is refused with advice
 	}
 }
 

@@ -206,11 +206,9 @@ func describeFinding(group []sample) report.SweepFinding {
 		Schedule: describeApplied(shortest.Applied),
 	}
 	shared := sharedBy(group, faultsOf)
-	for _, fault := range shared { // "kill on fsync" makes "kill" redundant
-		if !slices.ContainsFunc(shared, func(other string) bool { return strings.HasPrefix(other, fault+" on ") }) {
-			finding.Faults = append(finding.Faults, fault)
-		}
-	}
+	finding.Faults = algo.Filter(shared, func(fault string) bool { // "kill on fsync" makes "kill" redundant
+		return !slices.ContainsFunc(shared, func(other string) bool { return strings.HasPrefix(other, fault+" on ") })
+	})
 	if shortest.Bundle != "" {
 		replay, shrunk := run.ReplayCommand(shortest.Bundle)
 		finding.Replay = replay

@@ -27,18 +27,13 @@ func printImpacts(console *cli.Console, results []harness.CaseResult) {
 			console.PrintLine("%-10s %s on %s, %s: %s", "impact", k.Label, k.Store, times, k.Harm())
 		}
 	}
-	passed := 0
-	for _, r := range sweep.RunsWithLogErrors() {
-		if !r.Passed() { // the run has a line already
-			continue
-		}
-		passed++
-		if first := r.Statistics.LogErrors[0]; passed <= maxPrintedImpacts {
-			console.PrintLine("%-10s %s  %s at %.1f s: %s", "node log", r.Name, phrase.And(first.Nodes),
-				time.Duration(first.First).Seconds(), first.Message)
-		}
+	passed := algo.Filter(sweep.RunsWithLogErrors(), (*report.SweepRun).Passed) // any other run has a line already
+	for _, r := range passed[:min(len(passed), maxPrintedImpacts)] {
+		first := r.Statistics.LogErrors[0]
+		console.PrintLine("%-10s %s  %s at %.1f s: %s", "node log", r.Name, phrase.And(first.Nodes),
+			time.Duration(first.First).Seconds(), first.Message)
 	}
-	if more := passed - maxPrintedImpacts; more > 0 {
+	if more := len(passed) - maxPrintedImpacts; more > 0 {
 		console.PrintLine(
 			"%-10s errors were also logged in %s that passed", "node log", phrase.Count(more, "other run"))
 	}

@@ -119,8 +119,7 @@ func recordPlan(console *cli.Console, opts *Options, id string, cases []harness.
 	if plan.Shard != "" {
 		plan.Sweep = id
 	}
-	write := func(w io.Writer) error { return json.NewEncoder(w).Encode(plan) }
-	return finished, output.Write(path, output.SweepPlan, write)
+	return finished, saveJSON(path, output.SweepPlan, plan)
 }
 
 // isOtherSweep reports whether the shard in opts.Out was begun with other runs, settings or files than this command
@@ -184,7 +183,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	}
 	path := filepath.Join(opts.Out, settingsFile)
 	if len(earlier) == 0 {
-		return 0, current.save(path)
+		return 0, saveJSON(path, output.SweepSettings, current)
 	}
 	var recorded sweepSettings
 	switch err := cli.ReadJSON(path, &recorded); {
@@ -210,7 +209,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	maps.Copy(files, recorded.Files) // last, because it may mark a file as writtenByRuns
 	if len(files) > len(recorded.Files) {
 		recorded.Files = files
-		err = recorded.withoutSecrets().save(path)
+		err = saveJSON(path, output.SweepSettings, recorded.withoutSecrets())
 	}
 	return len(cases) - len(todo), err
 }
@@ -266,13 +265,9 @@ func (opts *Options) settings() sweepSettings {
 	return current.withoutSecrets()
 }
 
-// save writes the settings to a file.
-func (s sweepSettings) save(path string) error {
-	text, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
-	return output.WriteBytes(path, output.SweepSettings, append(text, '\n'))
+// saveJSON writes a plan or settings to a file, on one line.
+func saveJSON(path string, kind output.Kind, content any) error {
+	return output.Write(path, kind, func(w io.Writer) error { return json.NewEncoder(w).Encode(content) })
 }
 
 // copyLevelFile copies the level into the sweep's directory, if the level is a YAML file, and points the cases

@@ -54,7 +54,7 @@ func startOverIfFinished(console *cli.Console, dir string, own shard, cases []ha
 	if err := os.Mkdir(aside, 0o755); err != nil {
 		return err
 	}
-	for _, name := range slices.DeleteFunc(names, func(name string) bool { return !exists(name) }) {
+	for _, name := range algo.Filter(names, exists) {
 		if err := os.Rename(filepath.Join(dir, name), filepath.Join(aside, name)); err != nil {
 			return err
 		}

@@ -5,10 +5,8 @@ package sweep
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 
@@ -112,6 +110,5 @@ func dropUnreached(
 		}
 	}
 	plan.Cases = kept
-	write := func(w io.Writer) error { return json.NewEncoder(w).Encode(plan) }
-	return kept, output.Write(path, output.SweepPlan, write)
+	return kept, saveJSON(path, output.SweepPlan, plan)
 }

@@ -33,10 +33,10 @@ func Attach(ctx context.Context, console *cli.Console, sel Selection) (*harness.
 	if err != nil {
 		return nil, err
 	}
-	if config.File, err = sel.httpFile(); err != nil {
-		return nil, err
-	}
-	if config.File != nil {
+	if sel.targetIsFile() {
+		if config.File, err = sel.httpFile(); err != nil {
+			return nil, err
+		}
 		if err := sel.requireDisposable(config.File); err != nil {
 			return nil, err
 		}

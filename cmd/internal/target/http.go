@@ -28,11 +28,8 @@ func (sel Selection) requireDisposable(file *adapter.File) error {
 		"running service. Use a test installation, and add --disposable to say that any data there may be lost", file.Path)
 }
 
-// httpFile reads and validates the file that --target names. It returns nil if --target is no YAML file.
+// httpFile reads and validates the YAML file that --target names.
 func (sel Selection) httpFile() (*adapter.File, error) {
-	if !sel.targetIsFile() {
-		return nil, nil
-	}
 	text, err := os.ReadFile(sel.Adapter)
 	if err != nil {
 		return nil, cli.MissingFile(err)
