@@ -52,7 +52,7 @@ func (a *Anomaly) relateToFaults(v *history.View, about *history.About) {
 // ref names op so that no other of a.Ops is meant.
 func (a *Anomaly) ref(op Op) string {
 	isOp := func(o Op) bool { return o.At == op.At }
-	alike := slices.DeleteFunc(slices.Clone(a.Ops), func(o Op) bool { return isOp(o) || o.Quoted() != op.Quoted() })
+	alike := algo.Filter(a.Ops, func(o Op) bool { return !isOp(o) && o.Quoted() == op.Quoted() })
 	switch {
 	case len(alike) == 0:
 		return op.Quoted()

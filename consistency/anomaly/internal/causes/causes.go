@@ -306,17 +306,16 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 	}
 	var kinds []string
 	for kind, row := range causeKinds {
+		ofKind := algo.Filter(tried, func(h repair.Hypothesis) bool { return h.Kind == repair.Kind(kind) })
 		var names []string
-		wasTried := false
-		for _, h := range tried {
-			wasTried = wasTried || h.Kind == repair.Kind(kind)
-			if h.Kind == repair.Kind(kind) && h.Name != repair.AnyName && !slices.Contains(names, h.Name) {
+		for _, h := range ofKind {
+			if h.Name != repair.AnyName && !slices.Contains(names, h.Name) {
 				names = append(names, wording.Clip(h.Name, wording.MaxQuoted))
 			}
 		}
 		if names != nil {
 			kinds = append(kinds, row.noun+" (in "+phrase.Some(names)+")")
-		} else if wasTried {
+		} else if ofKind != nil {
 			kinds = append(kinds, row.noun)
 		}
 	}

@@ -325,7 +325,7 @@ func (d *diagnosis) story() *story.Story {
 	e.Core = d.prefix(s.Ops)
 	d.chooseCitations(s.Ops)
 	s.LinkInOrder()
-	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != s.Culprit }))
+	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == s.Culprit }))
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)
 	d.conclude(s, causes, doubt)

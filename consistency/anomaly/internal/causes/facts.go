@@ -50,7 +50,7 @@ func (d *diagnosis) newFocus() *focus {
 	x := d.Refused[0]
 	f.words.Add(d.e.Subject.Text(d.culprit()))
 	f.words.Add(f.notes[0])
-	delete(f.words, d.e.View.FName[d.e.View.F[d.culprit()]])
+	delete(f.words, nameOf(d.e.Scope, d.culprit()))
 	operands := statetext.Words{}
 	operands.Add(d.CallText(x))
 	f.changesNamedPart = map[int32]bool{}
@@ -85,7 +85,7 @@ func (f *focus) isRelevantTo(refused int32, step repair.Step) bool {
 	if f.wordsOf[refused] == nil {
 		f.wordsOf[refused] = statetext.Words{}
 		f.wordsOf[refused].Add(f.e.Subject.Text(f.e.Pool[refused]))
-		delete(f.wordsOf[refused], f.e.View.FName[f.e.View.F[f.e.Pool[refused]]])
+		delete(f.wordsOf[refused], nameOf(f.e.Scope, f.e.Pool[refused]))
 	}
 	const workOfMatching = 80
 	f.Spend(workOfMatching)

@@ -306,7 +306,7 @@ func (k *keyStory) draw(excerpt keyed.Excerpt, found finding) *story.Story {
 	e.Core = cores.Core{Ops: e.Pool, Seeds: drawn, IsWhole: true}
 	s := story.New(e, taxonomy.Impossible, k.culprit, algo.SortedFunc(drawn, e.ByCall)...)
 	s.LinkInOrder()
-	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != s.Culprit }))
+	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == s.Culprit }))
 	s.Facts = &story.Facts{}
 	return s
 }

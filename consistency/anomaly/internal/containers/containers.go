@@ -104,7 +104,7 @@ func takenAlready(e *cores.Explorer, x int32) int32 {
 	initially := 0
 	if e.Case.About != nil {
 		initial, _ := e.Case.About.Header.Initial.Elems()
-		initially = len(slices.DeleteFunc(initial, func(v history.Value) bool { return v != e.Seen(x) }))
+		initially = algo.Count(initial, func(v history.Value) bool { return v == e.Seen(x) })
 	}
 	if len(takes) == 0 || len(takes) < initially+len(adds) {
 		return -1

@@ -24,8 +24,8 @@ func SayMove(calls []Call, active []Fault, v *history.View, about *history.About
 		return ""
 	}
 	clients := clientsOfProcesses(v, about)
-	underFault := slices.DeleteFunc(slices.Clone(calls), func(op Call) bool {
-		return !slices.ContainsFunc(active, func(f Fault) bool { return f.hits(op) })
+	underFault := algo.Filter(calls, func(op Call) bool {
+		return slices.ContainsFunc(active, func(f Fault) bool { return f.hits(op) })
 	})
 	for _, op := range slices.Backward(slices.Concat(calls, underFault)) {
 		position, found := slices.BinarySearch(v.Ops, int32(op.At))

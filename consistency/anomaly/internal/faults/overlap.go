@@ -46,7 +46,7 @@ func During(calls []Call, all []Fault) []Fault {
 // SayOverlap returns sentences about the last of the calls whose node an active fault hit, or "".
 func SayOverlap(calls []Call, active []Fault) string {
 	for _, c := range slices.Backward(calls) {
-		hit := slices.DeleteFunc(slices.Clone(active), func(f Fault) bool { return !f.hits(c) })
+		hit := algo.Filter(active, func(f Fault) bool { return f.hits(c) })
 		if !c.IsPending && len(hit) > 0 {
 			return sayHit(calls, c, hit)
 		}

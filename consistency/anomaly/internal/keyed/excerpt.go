@@ -47,9 +47,8 @@ func (p *Part) Excerpt(blamed []int32) Excerpt {
 	blamed = slices.DeleteFunc(blamed, func(point int32) bool { return point < 0 || point >= p.failure })
 	keys := p.wrong
 	changed := p.keysChangedBy(blamed)
-	isUnchanged := func(key int32) bool { return !slices.Contains(changed, key) }
-	if !algo.All(keys, isUnchanged) {
-		keys = slices.DeleteFunc(slices.Clone(keys), isUnchanged)
+	if both := algo.Filter(keys, func(key int32) bool { return slices.Contains(changed, key) }); both != nil {
+		keys = both
 	}
 	keys = p.byName(keys)
 

@@ -251,12 +251,9 @@ func (p *Part) Calls() (ops, failed []int32) {
 			ops = append(ops, p.entries[point].op)
 		}
 	}
-	var pending []int32
-	for op := range int32(p.View.N) {
-		if p.View.Info[op] && p.entryOf[op] < 0 && (p.View.Idle == nil || !p.View.Idle[op]) {
-			pending = append(pending, op)
-		}
-	}
+	pending := algo.Filter(p.View.Positions(), func(op int32) bool {
+		return p.View.Info[op] && p.entryOf[op] < 0 && (p.View.Idle == nil || !p.View.Idle[op])
+	})
 	ops = append(ops, p.thatMayTouch(pending, 0)...)
 	return algo.SortedSet(ops), p.thatMayTouch(algo.Identity(len(p.FailedCalls)), 2*int32(p.View.N))
 }
@@ -285,7 +282,7 @@ func (p *Part) admit(point int32) bool {
 // fitsOlderValues reports whether an entry would be legal if only the keys of the part had some of their older values.
 func (p *Part) fitsOlderValues(point int32) bool {
 	e := p.entries[point]
-	inside := slices.DeleteFunc(slices.Clone(e.read), func(key int32) bool { return !p.has(point, key) })
+	inside := algo.Filter(e.read, func(key int32) bool { return p.has(point, key) })
 	return slices.ContainsFunc(p.changesReadBy(point), func(change int32) bool {
 		return p.isLegal(replacing(p.valuesAt(point), inside, p.valuesAt(change)), e.op)
 	})

@@ -28,6 +28,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -258,7 +259,7 @@ func WithLosses(s *story.Story) *story.Story {
 	if w == nil {
 		return s
 	}
-	all = slices.DeleteFunc(slices.Clone(all), func(o loss) bool { return o.Cell != w.Cell })
+	all = algo.Filter(all, func(o loss) bool { return o.Cell == w.Cell })
 	if s.Cells == nil {
 		return cmp.Or(l.tell(w, all), s)
 	}
@@ -339,14 +340,11 @@ func (l *lossFinder) tell(w *loss, all []loss) *story.Story {
 
 // nameLost names the lost writes, without a full stop.
 func nameLost(s *story.Story, gone []int32) string {
-	switch n := len(gone); n {
-	case 1:
-		return lostWrites(n) + ": " + s.Ref(gone[0])
-	case 2:
-		return lostWrites(n) + ": " + s.Ref(gone[0]) + " and " + s.Ref(gone[1])
-	default:
-		return fmt.Sprintf("%s, from %s to %s", lostWrites(n), s.Ref(gone[0]), s.Ref(gone[n-1]))
+	n := len(gone)
+	if n <= 2 {
+		return lostWrites(n) + ": " + phrase.And(algo.Map(gone, s.Ref))
 	}
+	return fmt.Sprintf("%s, from %s to %s", lostWrites(n), s.Ref(gone[0]), s.Ref(gone[n-1]))
 }
 
 // caveat returns words that qualify a loss for which a single result is the only evidence, and otherwise "".

@@ -101,7 +101,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 		// Then no core passes with it.
 		return failedSupplier(e, all, failed, e.Flaw)
 	case e.Registers != nil && e.Registers.Found[x] >= 0 &&
-		len(algo.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
+		algo.All(e.Writers(x), func(w int32) bool { return e.Precedes(x, w) }):
 		if exact := failedWriters(e, all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]
 		}

@@ -128,7 +128,7 @@ func guessValues(c *scope.Case) (all []history.Value) {
 	}
 	for round := range rounds {
 		single := history.Absent
-		members := []history.Member(nil)
+		var members []history.Member
 		for _, cell := range cells {
 			sc.Pace.Check()
 			if v := guessCell(sc, cell.uses, round); v != history.Absent &&
@@ -193,7 +193,7 @@ func cellUses(sc *scope.Scope, m spec.Machine) (cells []usedCell) {
 	ops := slices.Clone(sc.View.Positions())
 	sc.SortByReturn(ops)
 	// indexOf maps a cell to its index in cells.
-	indexOf := map[int32]int{}
+	indexOf := map[int32]int32{}
 	for _, x := range ops {
 		sc.Pace.Check()
 		var steps []spec.CellUse
@@ -211,16 +211,16 @@ func cellUses(sc *scope.Scope, m spec.Machine) (cells []usedCell) {
 			if described == nil {
 				s.Cell = sc.View.Key[x]
 			}
-			if _, ok := indexOf[s.Cell]; !ok {
+			i, isNew := algo.Number(indexOf, s.Cell)
+			if isNew {
 				// ParseLabel turns the text of the key back into a value.
 				name := history.ParseLabel(sc.View.KeyName[sc.View.Key[x]])
 				if described != nil {
 					name = cmp.Or(described.Key[s.Cell], name)
 				}
-				indexOf[s.Cell] = len(cells)
 				cells = append(cells, usedCell{name: name})
 			}
-			cells[indexOf[s.Cell]].uses = append(cells[indexOf[s.Cell]].uses, opStep{op: x, CellUse: s})
+			cells[i].uses = append(cells[i].uses, opStep{op: x, CellUse: s})
 		}
 	}
 	return cells

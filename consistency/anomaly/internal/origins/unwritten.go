@@ -1,6 +1,7 @@
 package origins
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,10 +26,7 @@ func Unwritten(e *cores.Explorer) *story.Story {
 		if !ok {
 			continue
 		}
-		if s := missingFile(e, x, value); s != nil {
-			return s
-		}
-		if s := tornBody(e, x, value); s != nil {
+		if s := cmp.Or(missingFile(e, x, value), tornBody(e, x, value)); s != nil {
 			return s
 		}
 		if s := FailedWrite(e, x, value); s != nil {

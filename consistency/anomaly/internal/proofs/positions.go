@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/cores"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
@@ -29,7 +28,7 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 	earlier := f.Ops[len(f.Ops)-2]
 	read := f.Ops[len(f.Ops)-1]
 	s := story.New(e, f.Anomaly, read, algo.SortedFunc(f.Ops, e.ByCall)...)
-	if e.Core = e.Closure(opset.Union(f.Ops)); len(e.Core.Ops) > cores.MaxOps {
+	if e.Core = e.Closure(f.Ops); len(e.Core.Ops) > cores.MaxOps {
 		e.Core.Ops = e.Core.Seeds // the positions show it without the writes of the values
 	}
 	e.SupportOracles()

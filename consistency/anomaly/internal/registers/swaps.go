@@ -2,7 +2,6 @@ package registers
 
 import (
 	"fmt"
-	"slices"
 
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/replayed"
@@ -42,7 +41,7 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 		return nil
 	}
 	s := r.NewStory(taxonomy.Impossible, nil, u, swap)
-	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != u }))
+	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == u }))
 	s.Links = append(s.Links, story.Closing(swap, u, "but "+wording.FromName+" needs the value from before "+wording.ToName))
 	expected := s.ValueText(e.Seen(swap))
 	s.Context = append(s.Context, fmt.Sprintf("Only %s can have written the value that %s saw, "+
