@@ -22,7 +22,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if o.Definitions, err = o.Resolve(nil); err != nil {
 		return nil, nil, err
 	}
-	o.KeepsRequests = true
+	o.Converting = true
 	input, err := interpret.Load(ctx, path, &o)
 	if err != nil {
 		return nil, nil, errs.Classify(err)

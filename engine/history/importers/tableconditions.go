@@ -25,6 +25,8 @@ type versionedValues struct {
 	relied    []keyAnd                   // the values on which conditions rely
 	initialOf map[string]history.Value   // the stated value by key
 	initial   history.Value              // that of all other keys
+	// overwritten has, by key, the earliest return of a write that succeeded. A later read cannot see the initial value.
+	overwritten map[string]int64
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
@@ -35,6 +37,11 @@ type versionedValues struct {
 func (r *tableReader) operationOf(row *tableRow) string {
 	f, _ := r.get(row, "f") // an error is reported when the row is read
 	return cmp.Or(r.src.renamed(r.m.ops, f.text), opName(f.text))
+}
+
+// isAnswered reports whether the status of a row, if it has one, is neither a failure nor a timeout.
+func (d *deriver) isAnswered(row *tableRow) bool {
+	return cmp.Or(d.m.outcomeWord(row.derived["outcome"].text), "ok") == "ok"
 }
 
 // hadNoEffect reports whether a write certainly changed nothing.
@@ -66,10 +73,12 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	ofValue := keyAnd{key.v.Label(), orNull(value.v).Text()}
 	if known.stored[ofValue] == nil {
 		isInitial := orNull(value.v).FoldNumbers() == cmp.Or(known.initialOf[key.text], known.initial)
-		known.stored[ofValue] = &storedValue{firstWrite: history.Never, firstRead: history.Never, isStatedInitial: isInitial}
+		known.stored[ofValue] = &storedValue{
+			firstWrite: history.Never, firstRead: history.Never, firstReadCall: history.Never, isStatedInitial: isInitial,
+		}
 	}
 	stored := known.stored[ofValue]
-	d.noteCall(stored, row, isWrite)
+	d.noteCall(ofValue.key, stored, row, isWrite)
 	condition, _ := d.get(row, "if") // a write may show the version that it expects, and not the one that it made
 	if version.text == "" || orNull(value.v) == history.Null || isWrite && condition.text == version.text {
 		return nil
@@ -143,9 +152,8 @@ func (d *deriver) translateExists(row *tableRow) error {
 	at, _ := d.get(row, "f")
 	out, _ := d.get(row, "out")
 	answer := history.ResultOf(out.v)
-	isAnswered := cmp.Or(d.m.outcomeWord(row.derived["outcome"].text), "ok") == "ok"
 	switch {
-	case !isAnswered, d.answerStatus(row) != "", answer == history.ResultRefused, answer == history.ResultNotFound:
+	case !d.isAnswered(row), d.answerStatus(row) != "", answer == history.ResultRefused, answer == history.ResultNotFound:
 		row.derived["f"] = at.holding(history.String("get"))
 		row.derived["out"] = out.holding(history.Null)
 	case answer == history.ResultSucceeded, out.v == history.Absent && row.derived["outcome"].text != "":
@@ -213,13 +221,13 @@ func (d *deriver) expectedValue(row *tableRow, condition cell) (history.Value, e
 			advice = ""
 		}
 		if known.isInitialUnknown {
-			advice += "if it was not the initial value, state that one with --init, or else "
+			advice += "if it was not the initial value, state that one with --init (null for none), or else "
 		}
 		stored.doubt = d.fail(condition, "if", "the log does not show which write made the version %s, as several "+
 			"may have stored %s; %sgive each write a different value", orNone(condition.text), orNone(ofValue.text), advice)
 		known.relied = append(known.relied, ofValue)
 	}
-	if known.isAmbiguous(stored) {
+	if known.isAmbiguous(ofValue.key, stored) {
 		return history.Absent, stored.doubt
 	}
 	return values[0], nil

@@ -4,7 +4,7 @@ package importers
 // value was also stored under another version, which would then satisfy the condition too.
 
 import (
-	"cmp"
+	"math"
 	"slices"
 
 	"pinyon/engine/history"
@@ -18,6 +18,7 @@ type storedValue struct {
 	versions []string // up to two of those that rows show with it
 	// firstWrite is the earliest call of a write, and firstRead the earliest return of a read, or history.Never.
 	firstWrite, firstRead int64
+	firstReadCall         int64 // history.Never if there is no read, and math.MinInt64 if a read has no time
 	isStatedInitial       bool
 	// doubt is the error about the first condition that relies on the value, for the case that it is ambiguous.
 	doubt error
@@ -26,7 +27,8 @@ type storedValue struct {
 func newVersionedValues(r *tableReader) versionedValues {
 	v := versionedValues{
 		values: map[keyAnd][]history.Value{}, stored: map[keyAnd]*storedValue{}, initialOf: map[string]history.Value{},
-		initial: r.opts.Initial.FoldNumbers(), isInitialUnknown: r.opts.InitialIsUnknown,
+		overwritten: map[string]int64{},
+		initial:     r.opts.Initial.FoldNumbers(), isInitialUnknown: r.opts.InitialIsUnknown,
 		areHashes: r.m.choices["versions"] == "hashes",
 	}
 	members, _ := v.initial.Members()
@@ -36,13 +38,16 @@ func newVersionedValues(r *tableReader) versionedValues {
 	return v
 }
 
-// isAmbiguous reports whether a value may have had several versions.
-func (v *versionedValues) isAmbiguous(s *storedValue) bool {
-	// The initial value counts as stored once more. Each sign of it alone has ordinary causes too, such as a clock that
-	// is off, or a version that rose without a logged write.
+// isAmbiguous reports whether a value of the key may have had several versions.
+func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
+	// The initial value counts as stored once more. If another one is stated, a single sign has more ordinary causes,
+	// such as a clock that is off, or a version that rose without a logged write.
 	isReadEarly := s.firstRead < s.firstWrite && s.firstWrite != history.Never
-	signs := algo.OneIf(v.isInitialUnknown) + algo.OneIf(isReadEarly) + algo.OneIf(len(s.versions) > 1)
-	isInitial := s.isStatedInitial || signs > 1
+	isInitial := s.isStatedInitial || isReadEarly && len(s.versions) > 1
+	if v.isInitialUnknown {
+		overwritten, isOverwritten := v.overwritten[key]
+		isInitial = isReadEarly || len(s.versions) > 1 || !isOverwritten || s.firstReadCall <= overwritten
+	}
 	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne
 }
@@ -58,6 +63,7 @@ func CheckVersions(reports []*Report) error {
 				sum.versions = algo.AppendNew(slices.Clip(sum.versions), s.versions...)
 				sum.firstWrite = min(sum.firstWrite, s.firstWrite)
 				sum.firstRead = min(sum.firstRead, s.firstRead)
+				sum.firstReadCall = min(sum.firstReadCall, s.firstReadCall)
 			} else {
 				sums[of] = new(*s)
 			}
@@ -65,25 +71,39 @@ func CheckVersions(reports []*Report) error {
 	}
 	for _, report := range reports {
 		own := &report.versions
-		if i := slices.IndexFunc(own.relied, func(of keyAnd) bool { return own.isAmbiguous(sums[of]) }); i >= 0 {
+		if i := slices.IndexFunc(own.relied, func(of keyAnd) bool { return own.isAmbiguous(of.key, sums[of]) }); i >= 0 {
 			return own.stored[own.relied[i]].doubt
 		}
 	}
 	return nil
 }
 
-// noteCall adds a read or a write of the value. Errors in its times are reported when the row is read.
-func (d *deriver) noteCall(s *storedValue, row *tableRow, isWrite bool) {
+// noteCall adds a read or a write of a value of the key. Errors in its times are reported when the row is read.
+func (d *deriver) noteCall(key string, s *storedValue, row *tableRow, isWrite bool) {
 	called, hasCall, _ := d.time(row, "invoke")
 	returned, hasReturn, _ := d.time(row, "return")
 	took, hasLatency, _ := d.time(row, "took")
-	s.writes += algo.OneIf(isWrite)
-	if !hasCall {
-		called = returned - took
+	if !hasCall && hasReturn && hasLatency {
+		called, hasCall = returned-took, true
+	} else if !hasReturn && hasCall && hasLatency {
+		returned, hasReturn = called+took, true
 	}
-	if isWrite && (hasCall || hasReturn && hasLatency) {
+	returned += d.opts.ClockError
+	if !isWrite {
+		if !hasCall {
+			called = math.MinInt64
+		}
+		s.firstReadCall = min(s.firstReadCall, called)
+		if hasReturn {
+			s.firstRead = min(s.firstRead, returned)
+		}
+		return
+	}
+	s.writes++
+	if hasCall {
 		s.firstWrite = min(s.firstWrite, called)
-	} else if !isWrite && (hasReturn || hasCall && hasLatency) {
-		s.firstRead = min(s.firstRead, cmp.Or(returned, called+took)+d.opts.ClockError)
+	}
+	if earlier, has := d.versions.overwritten[key]; hasReturn && d.isAnswered(row) && (!has || returned < earlier) {
+		d.versions.overwritten[key] = returned
 	}
 }

@@ -37,7 +37,7 @@ func (input *Input) joinRetries(o *settings.Options) error {
 	input.RetryDoubts = joined.Doubts
 	input.Repeated = joined.Repeated
 	input.Raw = joined.Raw
-	if !o.KeepsRequests {
+	if !o.Converting {
 		dropRequests(input.Raw)
 	} else if joined.SeveralClients != "" { // a check of the converted file can no longer tell
 		input.Imported.Warnings = append(input.Imported.Warnings, SharedIDWarning(joined.SeveralClients))

@@ -73,7 +73,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		how.TakesKeyField = true
 	}
 	how.Initial = o.Init
-	how.InitialIsUnknown = o.InitUnknown
+	how.InitialIsUnknown = o.InitUnknown || o.Converting && o.Init == history.Absent // a later check may state any
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin

@@ -86,7 +86,7 @@ type Options struct {
 	// IsPart says that the caller settles the verdict, since only it knows which warnings hold for the whole history.
 	IsPart bool
 
-	KeepsRequests  bool      // the history is to be written, and may later be merged with other attempts
+	Converting     bool      // the history is to be written, and may later be merged, or checked under other options
 	SeeksViolation bool      // a check follows, which refuses a disputed result unless it finds one
 	IsDraft        bool      // the options come from a proposal, so an error needs no further one, and a dry run no report
 	TriesUnits     bool      // the check itself finds out whether the unit of the times matters
