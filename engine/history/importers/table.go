@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 )
 
 // tableReader reads rows by a mapping.
@@ -31,7 +32,7 @@ type tableReader struct {
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64             // that of opts, less any resolution that it includes
 	hasSkipped  bool              // skip= has left out a row that names no operation
-	isRead      bool              // all rows have been read, so skipRow knows all operations
+	keyWords    map[string]bool   // the words in all keys, for skipRow; nil until all rows have been read
 	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
@@ -174,7 +175,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 			return nil, err
 		}
 	}
-	r.warnOfWhatIsLeftOut()
+	r.warnOfWhatIsLeftOut(h)
 	if isDate(r.clock.way) && !m.noClock {
 		history.CountFromFirstCall(h)
 	}
@@ -185,10 +186,13 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 }
 
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
-func (r *tableReader) warnOfWhatIsLeftOut() {
+func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
 	r.warnOfUnmappedConditions()
 	if r.hasSkipped {
-		r.isRead = true
+		r.keyWords = map[string]bool{}
+		for i := range h.Len() {
+			maps.Copy(r.keyWords, algo.Set(logtext.Words(h.Op(i).Key)))
+		}
 		_ = r.operationRows(func(*tableRow) error { return nil }) // the table has been read, so there is no error
 	}
 	r.warnOfUnusedOwnWords()

@@ -101,6 +101,8 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, "skip= leaves out line 2"},
 		{"the name of a later operation", times, "PUT done, k: x\n" + row, "skip= leaves out line 1"},
 		{"JSON among logfmt", times, logfmt + row + logfmt, "skip= leaves out line 2"},
+		{"an operation and its key in free text", times, row + "a put x 2 10 15\n" + row, "skip= leaves out line 2"},
+		{"prose with an operation and a number", times, row + "put took 3 ms\n", quiet},
 		{"prose with only an operation or a key", times, row + "put is slow\nk moved, output follows\n", quiet},
 		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, quiet},
 		{"logfmt that was being written", times, logfmt + "level=info o", "skip= leaves out line 2"},
@@ -109,6 +111,10 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a return needs no name", "process=p,type=t,time=at,skip=", events, quiet},
 		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events, quiet},
 		{"another type", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, quiet},
+	})
+	checkTableCases(t, "f=op", []tableCase{
+		{"free text where there are no keys", times, row + "a put 2 10 15\n" + row, "skip= leaves out line 2"},
+		{"prose where there are no keys", times, row + "put is slow\n", quiet},
 	})
 }
 

@@ -102,7 +102,7 @@ func (r *tableReader) firstText(row *tableRow, names ...string) string {
 // it may be what is left of an operation, or one in another notation.
 func (r *tableReader) skipRow(row *tableRow) {
 	r.hasSkipped = true
-	if !r.isRead {
+	if r.keyWords == nil {
 		return
 	}
 	r.rep.skip(row.line, "no "+r.m.joined("f"))
@@ -114,20 +114,23 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// mentionsOperation reports whether a row has words for an operation or its column, and for the column of a key or time.
+// mentionsOperation reports whether a row has words for an operation or its column, and also for a key, or for the
+// column of a key or time. If operations have no keys, any number may be the value or the time of one.
 func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
 		phrase.Join(row.fields, " ", func(e entry) string { return e.key + " " + e.src })
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
-	words := algo.Set(logtext.Words(text))
-	isThere := func(word string) bool { return words[word] }
+	words := logtext.Words(text)
+	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
 	hasColumn := func(name string) bool {
 		return slices.ContainsFunc(r.m.columns[name], func(c column) bool { return has(c.parts[len(c.parts)-1]) })
 	}
-	return (hasColumn("key") || slices.ContainsFunc(timeColumns, hasColumn)) &&
+	hasKey := slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] }) ||
+		len(r.keyWords) == 0 && strings.ContainsAny(text, "0123456789")
+	return (hasKey || hasColumn("key") || slices.ContainsFunc(timeColumns, hasColumn)) &&
 		(hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has))
 }
 
