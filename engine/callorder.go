@@ -24,6 +24,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Calls is the history of one object, as the search in call order takes it.
@@ -52,10 +53,9 @@ func pauseIfSlowerThan(statesPerOp int64) func(*callOrderSearch) bool {
 // callOrderSearch is the state of a search in call order. The rank of an operation is its index in the order of calls.
 type callOrderSearch struct {
 	Calls
-	byRank []int32 // the operations, except the idle ones
-	// next and prev link the ranks of the unplaced operations into a ring, whose head is the rank len(byRank).
-	next, prev []int32
-	remaining  int // completed operations that are not placed
+	byRank    []int32   // the operations, except the idle ones
+	unplaced  algo.Ring // the ranks of the unplaced operations; its End is len(byRank)
+	remaining int       // completed operations that are not placed
 	cursor
 	trail []placement // the placed operations, in order
 	// readsChangeState says that a legal read has changed the state, as happens in a model that learns an unknown
@@ -99,17 +99,13 @@ func newCallOrderSearch(c Calls) *callOrderSearch {
 		}
 	}
 	order.SortBy(s.byRank, c.In)
-	ringSize := int32(len(s.byRank)) + 1
-	links := make([]int32, 2*ringSize)
-	s.next = links[:ringSize]
-	s.prev = links[ringSize:]
-	for rank := range ringSize {
-		s.next[rank] = (rank + 1) % ringSize
-		s.prev[rank] = (rank + ringSize - 1) % ringSize
+	s.unplaced = algo.NewRing(len(s.byRank), nil)
+	for rank := range s.unplaced.End {
+		s.unplaced.Append(rank)
 	}
 	// A history may have thousands of short keys, whose searches would spend much of their time growing these slices.
 	const maxPresized = 256
-	presized := min(int(ringSize), maxPresized)
+	presized := min(len(s.byRank)+1, maxPresized)
 	s.trail = make([]placement, 0, presized)
 	s.memo.reserve(presized)
 	s.fewestRemaining = s.remaining + 1 // so that even the empty trail is recorded
@@ -157,7 +153,7 @@ func (s *callOrderSearch) nextCandidate() (x, rank int32) {
 	if int(rank) == len(s.byRank) || s.In[s.byRank[rank]] > s.deadline {
 		return -1, -1
 	}
-	s.nextRank = s.next[rank]
+	s.nextRank = s.unplaced.Next(rank)
 	return s.byRank[rank], rank
 }
 
@@ -190,7 +186,7 @@ func (s *callOrderSearch) enterConfiguration() bool {
 	// The placed set is all ranks below rankLimit, except those that are still in the list. These are few, so the
 	// key stays short however long the history is. memo.scratch is a buffer that saves an allocation.
 	key := append(s.memo.scratch[:0], s.state, s.rankLimit)
-	for rank := s.nextRank; rank < s.rankLimit; rank = s.next[rank] {
+	for rank := s.nextRank; rank < s.rankLimit; rank = s.unplaced.Next(rank) {
 		key = append(key, rank)
 	}
 	return s.memo.insert(key)
@@ -198,7 +194,7 @@ func (s *callOrderSearch) enterConfiguration() bool {
 
 // rewindCursor moves the cursor to the first unplaced operation.
 func (s *callOrderSearch) rewindCursor() {
-	s.nextRank = s.next[len(s.byRank)]
+	s.nextRank = s.unplaced.First()
 	s.deadline = order.OutNever
 }
 
@@ -222,8 +218,7 @@ func (s *callOrderSearch) placeReads() {
 func (s *callOrderSearch) place(rank int32, forced bool) {
 	// roomy doubles a full slice, which leaves less garbage than append does.
 	s.trail = append(roomy(s.trail), placement{cursor: s.cursor, rank: rank, forced: forced})
-	s.next[s.prev[rank]] = s.next[rank]
-	s.prev[s.next[rank]] = s.prev[rank]
+	s.unplaced.Remove(rank)
 	s.rankLimit = max(s.rankLimit, rank+1)
 	if !isSet(s.pending, s.byRank[rank]) {
 		s.remaining--
@@ -237,8 +232,7 @@ func (s *callOrderSearch) backtrack() bool {
 	for len(s.trail) > 0 {
 		last := s.trail[len(s.trail)-1]
 		s.trail = s.trail[:len(s.trail)-1]
-		s.next[s.prev[last.rank]] = last.rank
-		s.prev[s.next[last.rank]] = last.rank
+		s.unplaced.Restore(last.rank)
 		if !isSet(s.pending, s.byRank[last.rank]) {
 			s.remaining++
 		}

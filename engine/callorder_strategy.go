@@ -13,11 +13,7 @@ import (
 // order, and without soft order, which the search in call order would not follow.
 func (j *job) isPlainObject() bool {
 	return j.plainObject.get(func() bool { // computed once
-		if !j.Engine.Has(plan.Auto) || len(j.Rules.Soft) > 0 || !spec.Opaque(j.Machine) || !j.oneKey() {
-			return false
-		}
-		_, _, ok := j.fast.Intervals()
-		return ok
+		return j.Engine.Has(plan.Auto) && len(j.Rules.Soft) == 0 && spec.Opaque(j.Machine) && j.oneKey() && j.isIntervalOrder()
 	})
 }
 
@@ -96,12 +92,7 @@ func (j *job) explainByOrder(res Result) *spec.Explanation {
 	}
 	// A search that the Porcupine drop-in began (FirstTry) numbers states in its own way, so the state after the
 	// order is computed again.
-	key := j.Rules.View.Key[0]
-	state := j.Machine.Init(key)
-	for _, x := range res.Deepest {
-		state, _ = j.Machine.Step(state, x)
-	}
-	res.DeepestState = map[int32]int32{key: state}
+	res.DeepestState = j.statesAfter(j.Machine, res.Deepest)
 	// j.problem is the subhistory as the general search takes it.
 	return Explain(j.problem(), res, j.Focus)
 }

@@ -38,8 +38,7 @@ func (j *job) mayContradict() bool {
 	}
 	// An interval order has no cycle. Nor has a hard order that some obvious order of the operations obeys; Line
 	// returns that order, or nil.
-	_, _, isIntervalOrder := j.fast.Intervals()
-	return !isIntervalOrder && j.fast.Line() == nil
+	return !j.isIntervalOrder() && j.fast.Line() == nil
 }
 
 // byOrder returns the violation for the first finding about the hints, or else for a cycle of hard order.

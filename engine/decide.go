@@ -197,6 +197,12 @@ func (j *job) isPendingWrite(x int32) bool {
 	return j.Rules.View.Info[x] && !isSet(j.Rules.View.Idle, x)
 }
 
+// isIntervalOrder reports whether hard order is one interval order.
+func (j *job) isIntervalOrder() bool {
+	_, _, ok := j.fast.Intervals()
+	return ok
+}
+
 // oneKey reports whether all operations are on one object.
 func (j *job) oneKey() bool {
 	keys := j.Rules.View.Key

@@ -136,11 +136,7 @@ func (t Task) retell() *spec.Explanation {
 func isHint(s order.Source) bool { return s.Hint }
 
 func (j *job) hintsBreakIntervals() bool {
-	if !slices.ContainsFunc(j.Rules.Hard, isHint) {
-		return false
-	}
-	_, _, intervals := j.fast.Intervals()
-	return !intervals
+	return slices.ContainsFunc(j.Rules.Hard, isHint) && !j.isIntervalOrder()
 }
 
 // withoutHints asks the fast paths about the order without hints, if that is an interval

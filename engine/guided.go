@@ -14,11 +14,7 @@ import (
 // the inputs and outputs (spec.Contents). Plain registers, whose updates all write known values, are left out, because
 // the general search has exact rules of the same kind for them.
 func (j *job) canBeGuided() bool {
-	if spec.ContentsOf(j.Machine) == nil || !j.oneKey() || j.plainRegister() {
-		return false
-	}
-	_, _, isIntervalOrder := j.fast.Intervals()
-	return isIntervalOrder
+	return spec.ContentsOf(j.Machine) != nil && j.oneKey() && !j.plainRegister() && j.isIntervalOrder()
 }
 
 // byGuidedSearch is the strategy "guided".

@@ -21,8 +21,7 @@ import (
 func (j *job) hintedOrder() []int32 {
 	return j.hinted.get(func() []int32 {
 		v := j.Rules.View
-		clock := j.totalOrderOfHints()
-		if clock != nil {
+		if clock := j.totalOrderOfHints(); clock != nil {
 			ops := completedByCall(v)
 			order.SortBy(ops, clock.In) // stable, so the calls break ties
 			return ops
@@ -103,7 +102,7 @@ const maxShift = 256
 // A, and B before R. Visiting A gives B, A. R is appended and moves back, which gives B, R, A.
 type hintSorter struct {
 	v          *history.View
-	hard, soft []order.Relation // the hints among hard order, and all soft order
+	hard, soft []order.Source // the hints among hard order, and all soft order
 	budget     budget.Budget
 	open       []int32      // operations that were called by the current return; some may already be in sorted
 	state      []visitState // by operation
@@ -121,11 +120,10 @@ const (
 )
 
 func newHintSorter(r *order.Rules, b budget.Budget) *hintSorter {
-	p := &hintSorter{v: r.View, budget: b, state: make([]visitState, r.View.N), sorted: make([]int32, 0, r.View.N)}
-	relationOf := func(s order.Source) order.Relation { return s.Relation }
-	p.hard = algo.Map(algo.Filter(r.Hard, isHint), relationOf)
-	p.soft = algo.Map(r.Soft, relationOf)
-	return p
+	return &hintSorter{
+		v: r.View, hard: algo.Filter(r.Hard, isHint), soft: r.Soft, budget: b,
+		state: make([]visitState, r.View.N), sorted: make([]int32, 0, r.View.N),
+	}
 }
 
 // sort returns the order, or nil if the hints form a cycle or too many operations are open at once.
@@ -158,16 +156,16 @@ func (p *hintSorter) visit(x int32) bool {
 		return false
 	}
 	p.state[x] = visiting
-	for _, r := range p.hard {
-		for i := p.nextPredecessor(r, x, 0); i >= 0; i = p.nextPredecessor(r, x, i+1) {
+	for _, s := range p.hard {
+		for i := p.nextPredecessor(s.Relation, x, 0); i >= 0; i = p.nextPredecessor(s.Relation, x, i+1) {
 			if y := p.open[i]; p.state[y] == visiting || !p.visit(y) {
 				p.state[x] = unvisited
 				return false
 			}
 		}
 	}
-	for _, r := range p.soft {
-		for i := p.nextPredecessor(r, x, 0); i >= 0; i = p.nextPredecessor(r, x, i+1) {
+	for _, s := range p.soft {
+		for i := p.nextPredecessor(s.Relation, x, 0); i >= 0; i = p.nextPredecessor(s.Relation, x, i+1) {
 			if y := p.open[i]; p.state[y] == unvisited && !anyPrecedes(p.hard, x, y) {
 				p.visit(y)
 			}
@@ -209,7 +207,12 @@ func (p *hintSorter) suggestsBefore(a, b int32) bool {
 	return p.v.Ret[a] <= p.v.Call[b] || anyPrecedes(p.hard, a, b) || anyPrecedes(p.soft, a, b)
 }
 
-// anyPrecedes reports whether one of the relations orders a before b.
-func anyPrecedes(relations []order.Relation, a, b int32) bool {
-	return slices.ContainsFunc(relations, func(r order.Relation) bool { return r.Precedes(a, b) })
+// anyPrecedes reports whether one of the sources orders a before b.
+func anyPrecedes(sources []order.Source, a, b int32) bool {
+	for i := range sources {
+		if sources[i].Precedes(a, b) {
+			return true
+		}
+	}
+	return false
 }

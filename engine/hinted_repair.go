@@ -182,8 +182,7 @@ func (m *orderRepair) advance(choice int) bool {
 func (m *orderRepair) mustWait(at int) bool {
 	for _, a := range m.hinted[m.head:at] {
 		m.stepsLeft--
-		precedes := func(s order.Source) bool { return s.Precedes(a, m.hinted[at]) }
-		if !m.placed[a] && slices.ContainsFunc(m.job.Rules.Hard, precedes) {
+		if !m.placed[a] && anyPrecedes(m.job.Rules.Hard, a, m.hinted[at]) {
 			return true
 		}
 	}

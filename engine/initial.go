@@ -77,9 +77,7 @@ func otherInitialValues(m spec.Machine, r *order.Rules) []int32 {
 			}
 		}
 	}
-	precedes := func(w, x int32) bool {
-		return w >= 0 && w != x && slices.ContainsFunc(r.Hard, func(s order.Source) bool { return s.Precedes(w, x) })
-	}
+	precedes := func(w, x int32) bool { return w >= 0 && w != x && anyPrecedes(r.Hard, w, x) }
 	guesses := []int32{spec.GuessUnseen}
 	listed := map[int32]bool{tokens.Held(m.Init(v.Key[0])): true} // by token
 	for x := range int32(v.N) {

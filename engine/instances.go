@@ -229,12 +229,10 @@ func (k *instances) turnRound() {
 func (k *instances) longest(byCell *algo.Lists) []int64 {
 	most := make([]int64, len(k.out))
 	for c := range int32(len(k.needs)) {
-		list := byCell.Of(c)
-		for i, w := range list {
-			most[w] = k.out[w]
-			if i > 0 {
-				most[w] = max(most[w], most[list[i-1]])
-			}
+		latest := int64(order.InNever)
+		for _, w := range byCell.Of(c) {
+			latest = max(latest, k.out[w])
+			most[w] = latest
 		}
 	}
 	return most

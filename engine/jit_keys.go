@@ -68,9 +68,7 @@ func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 		return
 	}
 	hard := slices.Concat(rest.Hard, expiry)
-	p.Keys.Precedes = func(a, b int32) bool {
-		return slices.ContainsFunc(hard, func(s order.Source) bool { return s.Precedes(a, b) })
-	}
+	p.Keys.Precedes = func(a, b int32) bool { return anyPrecedes(hard, a, b) }
 	p.Keys.Linear = j.likelyOrder(rest)
 }
 

@@ -77,9 +77,7 @@ func (o *optionals) turn(x int32, placed []bool) {
 	}
 	o.bits[k>>3] ^= 1 << (k & 7)
 	l, at := &o.lanes[o.at[k][0]], o.at[k][1]
-	if at < l.first {
-		l.first = at
-	}
+	l.first = min(l.first, at)
 	for int(l.first) < len(l.ops) && placed[l.ops[l.first]] {
 		l.first++
 	}

@@ -137,10 +137,8 @@ func (s *search) objects() {
 			s.object[i] = s.object[i-1]
 			continue
 		}
-		o, ok := index[code]
-		if !ok {
-			o = int32(len(s.state))
-			index[code] = o
+		o, isNew := algo.Number(index, code)
+		if isNew {
 			s.codes = append(s.codes, code)
 			s.state = append(s.state, s.Machine.Init(code))
 		}
@@ -428,7 +426,7 @@ func (s *search) rank(cs []child) {
 		}
 		cs[i].soft = 0
 		for j := range cs {
-			if i != j && s.softly(cs[j].op, cs[i].op) {
+			if i != j && anyPrecedes(s.Soft, cs[j].op, cs[i].op) {
 				cs[i].soft++
 			}
 		}
@@ -437,15 +435,6 @@ func (s *search) rank(cs []child) {
 		return cmp.Or(cmp.Compare(a.soft, b.soft), cmp.Compare(s.View.Ret[a.op], s.View.Ret[b.op]),
 			cmp.Compare(s.View.Call[a.op], s.View.Call[b.op]))
 	})
-}
-
-func (s *search) softly(a, b int32) bool {
-	for i := range s.Soft {
-		if s.Soft[i].Precedes(a, b) {
-			return true
-		}
-	}
-	return false
 }
 
 // pack writes the configuration as a key: chain positions, states, which optional

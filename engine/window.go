@@ -11,8 +11,6 @@ package engine
 // has no linearization, the whole history has none. If it has one, nothing follows.
 
 import (
-	"slices"
-
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
@@ -62,9 +60,7 @@ func (j *job) checkWindowsAround(byReturn []int32, stuck int) spec.Part {
 // checkWindow decides the window between the operations first and last, or from first to the end if last is -1. The
 // result is a violation or unknown.
 func (t Task) checkWindow(first, last int32) spec.Part {
-	precedes := func(a, b int32) bool {
-		return a != b && slices.ContainsFunc(t.Rules.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
-	}
+	precedes := func(a, b int32) bool { return a != b && anyPrecedes(t.Rules.Hard, a, b) }
 	var ops []int32
 	var mayLieOutside []bool // by index in ops
 	for x := range int32(t.Rules.View.N) {
@@ -89,12 +85,10 @@ func (t Task) checkWindow(first, last int32) spec.Part {
 	var err error
 	// From an unknown state, a window may lead to states that the whole history cannot, and the model may panic
 	// there. Speculate then returns false. Decide is Run, with an explanation of a violation.
-	if !spec.Speculate(func() { part, err = Decide(t) }) {
-		return spec.Part{Kind: spec.Unknown}
-	}
+	returned := spec.Speculate(func() { part, err = Decide(t) })
 	// Only "all orders were tried" is passed on. The verifier (pinyon verify) would check another kind of proof
 	// against the recorded history and initial state, where it need not hold.
-	if err != nil || part.Kind != spec.Violation || part.Proof.Kind != spec.ProofExhausted {
+	if !returned || err != nil || part.Kind != spec.Violation || part.Proof.Kind != spec.ProofExhausted {
 		return spec.Part{Kind: spec.Unknown}
 	}
 	part.Translate(func(x int32) int32 { return ops[x] }) // from indexes in the window to those in the subhistory

@@ -308,8 +308,8 @@
 
 - rule: A lane begins with the first that is not placed.
   file: optional.go
-  old: "\t\tl.first = at\n"
-  new: ''
+  old: "\tl.first = min(l.first, at)\n"
+  new: "\t_ = at\n"
   test: TestEngineEqualsTwin
   package: consistency
   args: [-fuzz.n=10000]
