@@ -43,10 +43,7 @@ const (
 
 // diskLines returns the lines that say what the disk did, if the store failed in a run with faults of the disk.
 func (in *Input) diskLines() []string {
-	if in.Run == nil || len(in.Run.Disk) == 0 {
-		return nil
-	}
-	if !in.verdict().blamesStore() {
+	if in.Run == nil || len(in.Run.Disk) == 0 || !in.verdict().blamesStore() {
 		return nil
 	}
 	lines := []string{"", "What the faults did to the files:"}

@@ -123,13 +123,10 @@ func LagRows(l *consistency.Lags, table *consistency.LagTable) (rows [][]string)
 		nodes = nil
 	}
 	duration := func(ns int64) string {
-		switch {
-		case l.NoTimes != "":
+		if l.NoTimes != "" {
 			return "-"
-		case ns == 0:
-			return "0"
 		}
-		return anomaly.Duration(ns)
+		return OutageText(ns)
 	}
 	const maxNameLength = 24
 	nodes = append(nodes, total)

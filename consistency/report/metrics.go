@@ -45,11 +45,7 @@ func (s *Stream) Metrics() string {
 	gauge("unknown_keys", "Keys without a violation for which part of the history is undecided.", s.UnknownKeys)
 
 	if r := s.Recovery; r != nil {
-		unavailable := 0
-		if r.Unavailable {
-			unavailable = 1
-		}
-		gauge("unavailable", "1 if the store did not recover in time from the latest round of faults.", unavailable)
+		gauge("unavailable", "1 if the store did not recover in time from the latest round of faults.", algo.OneIf(r.Unavailable))
 		gauge("recovery_seconds",
 			"Time until the store served clients again after the latest round of faults.", r.Waited.Seconds())
 		beginFamily("recovery_failures_total", "counter",

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // imported reports whether the history came from another tool, whose people
@@ -132,13 +133,10 @@ func (in *Input) short(i int32, withKey bool) string {
 // first impossible return was placed as pending, so its later result is left out.
 func (in *Input) placed(e *spec.Explanation, ops []int32, withKey bool) string {
 	v := in.Subject.View
-	var words []string
-	for _, i := range ops {
+	return phrase.Join(ops, ", ", func(i int32) string {
 		if e.AtReturn && !v.Info[i] && (v.Ret[i] > v.Ret[e.Op] || v.Ret[i] == v.Ret[e.Op] && i > e.Op) && in.Subject.CallText != nil {
-			words = append(words, fmt.Sprintf("%s [%s, in flight]", in.op(i), Clipped(in.Subject.CallText(i))))
-		} else {
-			words = append(words, in.short(i, withKey))
+			return fmt.Sprintf("%s [%s, in flight]", in.op(i), Clipped(in.Subject.CallText(i)))
 		}
-	}
-	return strings.Join(words, ", ")
+		return in.short(i, withKey)
+	})
 }

@@ -174,9 +174,9 @@ func (r *Races) WriteJSON(w io.Writer) error {
 		Version: Version, Path: r.Path, Verdict: r.Verdict().String(), Summary: r.Summary(),
 		Stopped: r.Stopped, Unmet: remark.Unmet(r.Remarks), Crashes: r.Crashes, Noise: orEmpty(r.Noise),
 		Pairs:        algo.Map(r.Pairs, func(p RacePair) pair { return pair{RacePair: p, Verdict: p.Verdict.String()} }),
-		Notices:      orEmpty(phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Text })),
+		Notices:      orEmpty(r.Notices().Texts()),
 		NoticeCodes:  phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Code }),
-		Warnings:     phrase.Each(r.Warnings(), func(w spec.Remark) string { return w.Text }),
+		Warnings:     r.Warnings().Texts(),
 		WarningCodes: phrase.Each(r.Warnings(), func(w spec.Remark) string { return w.Code }),
 	})
 }

@@ -16,10 +16,8 @@ func (in *Input) notices() (shown []spec.Remark) {
 	all := in.Notices()
 	if v := in.Verdict; v != nil {
 		all = slices.Concat(all, v.Notices().Without(isInSummary(v)),
-			remark.LevelIncomplete.Notices(in.ladderReservations()...), remark.LateWrite.Notices(in.suspectNotices()...))
-		if advice := in.undecidedAdvice(); advice != "" {
-			all = append(all, remark.UndecidedAdvice.Notices(advice)...)
-		}
+			remark.LevelIncomplete.Notices(in.ladderReservations()...), remark.LateWrite.Notices(in.suspectNotice()),
+			remark.UndecidedAdvice.Notices(in.undecidedAdvice()))
 	}
 	for _, n := range all {
 		for _, text := range in.reworded([]string{history.Readable(n.Text)}) {

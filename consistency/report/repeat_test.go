@@ -26,7 +26,7 @@ func TestSuggestedExpiryReplacesTheGivenOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = "pinyon check 'a --pending-expires b' --budget 3s --pending-expires 32ms"
-	if got := in.suspectNotices()[0]; !strings.HasSuffix(got, want) {
+	if got := in.suspectNotice(); !strings.HasSuffix(got, want) {
 		t.Errorf("got %s", got)
 	}
 }

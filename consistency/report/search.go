@@ -107,16 +107,17 @@ func (in *Input) why(s spec.Step) string {
 }
 
 // explainCycle names the operations of the circle and then its edges.
-func (in *Input) explainCycle(p *spec.Part, withKey bool) []string {
-	var lines []string
+func (in *Input) explainCycle(p *spec.Part, withKey bool) (lines []string) {
 	for _, e := range p.Proof.Cycle {
 		lines = append(lines, in.withHints(e.From, withKey)...)
 	}
 	lines = append(lines, "each must come before the next, and the last before the first:")
-	for _, e := range p.Proof.Cycle {
-		lines = append(lines, fmt.Sprintf("  %s before %s (%s: %s)", in.op(e.From), in.op(e.To), e.Source, e.Why))
-	}
+	lines = append(lines, phrase.Each(p.Proof.Cycle, in.edgeLine)...)
 	return append(lines, in.sentence(p))
+}
+
+func (in *Input) edgeLine(e spec.Edge) string {
+	return fmt.Sprintf("  %s before %s (%s: %s)", in.op(e.From), in.op(e.To), e.Source, e.Why)
 }
 
 // CoreOnly reports whether p.Explain orders only the few operations of the proof.
@@ -204,9 +205,7 @@ func (in *Input) hinted(p *spec.Part, withKey bool) (lines []string) {
 	for _, x := range p.Proof.Ops {
 		lines = append(lines, in.withHints(x, withKey)...)
 	}
-	for _, e := range p.Proof.Hinted[:min(len(p.Proof.Hinted), hintedShown)] {
-		lines = append(lines, fmt.Sprintf("  %s before %s (%s: %s)", in.op(e.From), in.op(e.To), e.Source, e.Why))
-	}
+	lines = append(lines, phrase.Each(p.Proof.Hinted[:min(len(p.Proof.Hinted), hintedShown)], in.edgeLine)...)
 	if more := len(p.Proof.Hinted) - hintedShown; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %s by hints", counted(more, "more edge", "more edges")))
 	}

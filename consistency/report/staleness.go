@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"pinyon/consistency"
 	"pinyon/internal/algo"
@@ -68,13 +67,10 @@ func worstOf(m *consistency.Staleness, c consistency.StaleCount) string {
 
 // buckets lists those that have reads.
 func buckets(list []consistency.StaleBucket, name func(b consistency.StaleBucket) string) string {
-	var words []string
-	for _, b := range list {
-		if b.Count > 0 {
-			words = append(words, name(b)+" ("+counted(b.Count, "read", "reads")+")")
-		}
-	}
-	return strings.Join(words, "   ")
+	filled := algo.Filter(list, func(b consistency.StaleBucket) bool { return b.Count > 0 })
+	return phrase.Join(filled, "   ", func(b consistency.StaleBucket) string {
+		return name(b) + " (" + counted(b.Count, "read", "reads") + ")"
+	})
 }
 
 func versionRange(b consistency.StaleBucket) string {
@@ -117,7 +113,7 @@ func (t *text) staleGroups(what string, m *consistency.Staleness, groups []consi
 	shown := groups[:min(stale, shownStale)]
 	name, share := 0, 0
 	for _, g := range shown {
-		name, share = max(name, utf8.RuneCountInString(groupName(g))), max(share, len(shareOf(g)))
+		name, share = max(name, length(groupName(g))), max(share, len(shareOf(g)))
 	}
 	for i, g := range shown {
 		head := ""

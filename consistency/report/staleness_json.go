@@ -50,24 +50,21 @@ func stalenessOf(m *consistency.Staleness) *stalenessReport {
 	if m == nil {
 		return nil
 	}
-	named := func(c consistency.StaleCount) staleCount { return staleCountOf(m, c, true) }
+	named := func(c consistency.StaleCount) staleCount { return staleCountOf(m, c, &c.Name) }
 	r := &stalenessReport{
-		Timed: m.Timed, NoTimes: m.NoTimes, Total: staleCountOf(m, m.Total, false),
+		Timed: m.Timed, NoTimes: m.NoTimes, Total: staleCountOf(m, m.Total, nil),
 		Excluded: staleExcluded{m.Unwritten, m.Unsettled, m.Unnamed, m.Unanswered},
 		Versions: staleBucketsOf(m.Versions), Times: staleBucketsOf(m.Times),
 		Keys: orEmpty(algo.Map(m.Keys, named)), Nodes: orEmpty(algo.Map(m.Nodes, named)),
 	}
 	for _, s := range m.Slices {
-		r.OverTime = append(r.OverTime, staleSlice{s.From, s.To, staleCountOf(m, s.StaleCount, false)})
+		r.OverTime = append(r.OverTime, staleSlice{s.From, s.To, staleCountOf(m, s.StaleCount, nil)})
 	}
 	return r
 }
 
-func staleCountOf(m *consistency.Staleness, c consistency.StaleCount, named bool) staleCount {
-	r := staleCount{Reads: c.Reads, Stale: c.Stale, MaxVersions: c.MaxVersions}
-	if named {
-		r.Name = &c.Name
-	}
+func staleCountOf(m *consistency.Staleness, c consistency.StaleCount, name *string) staleCount {
+	r := staleCount{Name: name, Reads: c.Reads, Stale: c.Stale, MaxVersions: c.MaxVersions}
 	if c.Reads > 0 {
 		r.Share = float64(c.Stale) / float64(c.Reads)
 	}

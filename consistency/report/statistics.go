@@ -143,7 +143,7 @@ func (f FaultImpact) Harm() string {
 	return text
 }
 
-// OutageText writes the length of an outage or a recovery.
+// OutageText writes the length of an outage, a recovery or a lag.
 func OutageText(ns int64) string {
 	if ns == 0 {
 		return "0"

@@ -35,11 +35,11 @@ func (in *Input) suspects() (list []spec.Suspect, repeat string) {
 	return nil, ""
 }
 
-// suspectNotices returns one notice about the suspects, or none.
-func (in *Input) suspectNotices() []string {
+// suspectNotice returns the notice about the suspects, or "".
+func (in *Input) suspectNotice() string {
 	list, repeat := in.suspects()
 	if list == nil {
-		return nil
+		return ""
 	}
 	last := list[len(list)-1]
 	text := last.Text(in.Subject) + "."
@@ -52,10 +52,9 @@ func (in *Input) suspectNotices() []string {
 	}
 	flag := "--pending-expires " + strings.Replace(last.Limit.String(), "µ", "u", 1)
 	if repeat == "" {
-		return []string{text + " If no request can be delayed that long, check with " + flag}
+		return text + " If no request can be delayed that long, check with " + flag
 	}
-	return []string{text + " If no request can be delayed that long, see the violation with: " +
-		withoutExpiry(repeat) + " " + flag}
+	return text + " If no request can be delayed that long, see the violation with: " + withoutExpiry(repeat) + " " + flag
 }
 
 // withoutExpiry removes --pending-expires from a command.

@@ -104,19 +104,18 @@ var verdictMeanings = map[Outcome]string{
 // Groups groups the runs that did not pass. The groups of anomalies come first, the largest first. A run
 // with several anomalies is in the group of each.
 func (s *Sweep) Groups() (groups []SweepGroup) {
-	indexByName := map[string]int{}
+	indexByName := map[string]int32{}
 	add := func(r *SweepRun, name string, isAnomaly bool) {
-		if _, ok := indexByName[name]; !ok {
+		index, isNew := algo.Number(indexByName, name)
+		if isNew {
 			g := SweepGroup{Name: name, Anomaly: isAnomaly, Meaning: verdictMeanings[Outcome(name)]}
 			// taxonomy.Table describes every kind of anomaly.
 			if i := slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Name == name }); i >= 0 {
 				g.Meaning = taxonomy.Table[i].Meaning
 			}
-			indexByName[name] = len(groups)
 			groups = append(groups, g)
 		}
-		g := &groups[indexByName[name]]
-		g.Runs = append(g.Runs, r)
+		groups[index].Runs = append(groups[index].Runs, r)
 	}
 	for i := range s.Runs {
 		for _, a := range s.Runs[i].Anomalies {

@@ -115,13 +115,10 @@ func kindImpact(all []faultOfRun) KindImpact {
 		measured = all
 	}
 	k.Faults = len(measured)
-	var worst FaultImpact
-	for _, f := range measured {
-		if CompareHarm(f.FaultImpact, worst) > 0 {
-			worst = f.FaultImpact
-		}
+	worst := slices.MaxFunc(measured, func(a, b faultOfRun) int { return CompareHarm(a.FaultImpact, b.FaultImpact) })
+	if CompareHarm(worst.FaultImpact, FaultImpact{}) > 0 {
+		k.WorstFault = worst.Text
 	}
-	k.WorstFault = worst.Text
 	k.WritesUnavailable = spreadOf(measured, func(f faultOfRun) int64 { return f.WritesUnavailable })
 	k.ReadsUnavailable = spreadOf(measured, func(f faultOfRun) int64 { return f.ReadsUnavailable })
 	// A recovery of which nothing is known must not count as an instant one.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"pinyon/engine/spec"
 )
@@ -58,7 +57,7 @@ func (t *text) counts() string {
 func (t *text) table(rows []spec.Part) {
 	var key, ops, verdict, states int // widths
 	for _, p := range rows {
-		key, ops = max(key, utf8.RuneCountInString(t.key(p))), max(ops, len(counted(p.Ops, "op", "ops")))
+		key, ops = max(key, length(t.key(p))), max(ops, len(counted(p.Ops, "op", "ops")))
 		verdict, states = max(verdict, len(kindWord(p))), max(states, len(counted(p.States, "state", "states")))
 	}
 	for _, p := range rows {

@@ -200,25 +200,18 @@ func (t *timeline) addTick(x int, time int64) {
 // placeInLanes sets Y of the boxes, the rows, and the height of the timeline.
 // Each box takes the first row of its lane that has room.
 func (t *timeline) placeInLanes() {
-	byLane := map[string][]*annotationBox{}
-	var lanes []string
-	for i := range t.Boxes {
-		box := &t.Boxes[i]
-		if byLane[box.Lane] == nil {
-			lanes = append(lanes, box.Lane)
-		}
-		byLane[box.Lane] = append(byLane[box.Lane], box)
-	}
-	algo.SortFunc(lanes, compareLanes)
+	lanes := algo.GroupBy(algo.Identity(len(t.Boxes)), func(i int32) string { return t.Boxes[i].Lane })
+	algo.SortFunc(lanes, func(a, b []int32) int { return compareLanes(t.Boxes[a[0]].Lane, t.Boxes[b[0]].Lane) })
 	t.Height = axisHeight
 	for _, lane := range lanes {
 		var filledTo []int // by row of this lane: the right edge of its last box
-		for _, box := range byLane[lane] {
+		for _, i := range lane {
+			box := &t.Boxes[i]
 			row := slices.IndexFunc(filledTo, func(x int) bool { return x <= box.X })
 			if row < 0 {
 				row = len(filledTo)
 				filledTo = append(filledTo, 0)
-				t.Rows = append(t.Rows, timelineRow{Lane: lane, First: row == 0, Y: t.Height + row*rowHeight})
+				t.Rows = append(t.Rows, timelineRow{Lane: box.Lane, First: row == 0, Y: t.Height + row*rowHeight})
 			}
 			filledTo[row] = box.X + box.Width
 			box.Y = t.Height + row*rowHeight

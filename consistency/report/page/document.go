@@ -222,13 +222,8 @@ func (b builder) source(o Options) string {
 
 // named writes the facts that have a value: "model kv, level linearizable".
 func named(facts ...Fact) string {
-	var words []string
-	for _, f := range facts {
-		if f.Value != "" {
-			words = append(words, f.Name+" "+f.Value)
-		}
-	}
-	return strings.Join(words, ", ")
+	known := algo.Filter(facts, func(f Fact) bool { return f.Value != "" })
+	return phrase.Join(known, ", ", func(f Fact) string { return f.Name + " " + f.Value })
 }
 
 func (r *run) counts() string {
@@ -244,8 +239,8 @@ func (b builder) facts(o Options) (list []Fact) {
 		{"assumptions", strings.Join(in.Rules.Meanings(), "; ")},
 		{"source", h.Source}, {"started", h.Started},
 	})
-	if b.origin != 0 {
-		all = append(all, Fact{"times", fmt.Sprintf("relative to the first call, which was recorded at %d ns", b.origin)})
+	if b.clock.Origin != 0 {
+		all = append(all, Fact{"times", fmt.Sprintf("relative to the first call, which was recorded at %d ns", b.clock.Origin)})
 	}
 	if n := len(b.faults); n > b.limits.faults {
 		all = append(all, Fact{"faults drawn", phrase.Number(b.limits.faults) + " of " + phrase.Number(n)})

@@ -185,7 +185,7 @@ func (r *run) why(s order.Source, x, y int32) string {
 	if sourceOf(s) != anomaly.RealTime {
 		return s.Why(x, y)
 	}
-	if gap := r.v.Invoke[y] - r.v.Return[x]; r.timed() && gap > 0 {
+	if gap := r.v.Invoke[y] - r.v.Return[x]; r.clock.Timed && gap > 0 {
 		return anomaly.Duration(gap)
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/internal/algo"
 )
 
 // A leaderTable lists the periods of leadership.
@@ -57,9 +58,7 @@ func leaderStrips(leadership *report.Leadership, a *report.Availability, l limit
 	if leadership == nil {
 		return nil
 	}
-	visible := slices.DeleteFunc(slices.Clone(leadership.Periods), func(p report.LeaderPeriod) bool {
-		return p.To < a.From || p.From > a.To
-	})
+	visible := algo.Filter(leadership.Periods, func(p report.LeaderPeriod) bool { return p.To >= a.From && p.From <= a.To })
 	visible = head(visible, l.Rows)
 	var leaders []string
 	for _, p := range visible {

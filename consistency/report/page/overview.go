@@ -32,13 +32,13 @@ type overview struct {
 }
 
 func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
-	o := overview{Time: span{r.clock.First, max(r.clock.Last, r.clock.First+1)}.since(r.origin)}
+	o := overview{Time: span{r.clock.First, max(r.clock.Last, r.clock.First+1)}.since(r.clock.Origin)}
 	columns := min(maxColumns, max(len(r.byCall)/8, 40))
 	for i := range o.Calls {
 		o.Calls[i] = make([]int, columns)
 	}
 	var cells [2][][19 * rowsPerDecade]int32 // by outcome, column and row; empty if there are no latencies
-	if r.timed() {
+	if r.clock.Timed {
 		for outcome := range cells {
 			cells[outcome] = make([][19 * rowsPerDecade]int32, columns)
 		}
@@ -48,7 +48,7 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 		t, outcome := r.times(x), r.outcome(x)
 		column := r.column(t.from, columns)
 		o.Calls[outcome][column]++
-		if outcome != history.Info && r.timed() {
+		if outcome != history.Info && r.clock.Timed {
 			cells[outcome][column][int(rowsPerDecade*math.Log10(float64(max(1, t.end()-t.from))))]++
 		}
 		if r.age(x).Versions > 0 {
@@ -74,8 +74,8 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 		}
 	}
 	o.Stale, o.Violations = r.ticks(stale), r.ticks(violations)
-	if stop := r.in.Stop(); stop != nil && r.timed() {
-		o.UncheckedFrom = new(stop.Time - r.origin)
+	if stop := r.in.Stop(); stop != nil && r.clock.Timed {
+		o.UncheckedFrom = new(stop.Time - r.clock.Origin)
 	}
 	return o
 }
@@ -91,7 +91,7 @@ func (r *run) ticks(ops []int32) (times []int64) {
 	for _, x := range ops {
 		t := r.times(x).from
 		if c := r.column(t, tickColumns); !taken[c] {
-			taken[c], times = true, append(times, t-r.origin)
+			taken[c], times = true, append(times, t-r.clock.Origin)
 		}
 	}
 	return times

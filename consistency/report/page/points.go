@@ -40,10 +40,10 @@ func (r *run) markOrder(ops []op, index drawnIndex, events []int64) {
 		}
 		var byTime, byEvent []float64 // the points, by index in the witness
 		// r.times(x) and r.events(x) are the spans of x in recorded time and on the clock that decides real-time
-		// order. r.origin is where the axis of time starts.
+		// order. r.clock.Origin is where the axis of time starts.
 		if r.witnessIsLinearization() && len(events) > 0 {
 			// Instants are counted from the start, because a float64 would round large timestamps.
-			byTime = linearizationPoints(p.Witness, func(x int32) span { return r.times(x).since(r.origin) })
+			byTime = linearizationPoints(p.Witness, func(x int32) span { return r.times(x).since(r.clock.Origin) })
 			byEvent = linearizationPoints(p.Witness, func(x int32) span { return r.events(x).since(events[0]) })
 		}
 		for i, x := range p.Witness {

@@ -92,7 +92,7 @@ func WriteRaces(w io.Writer, r *report.Races) error {
 			alone := report.Races{Path: r.Path, Remarks: spec.Remarks{w}}
 			remarks = append(remarks, strings.Join(alone.WarningLines(), "\n"))
 		}
-		remarks = append(remarks, phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Text })...)
+		remarks = append(remarks, r.Notices().Texts()...)
 		for _, text := range head(remarks, l.Rows) {
 			lines := l.Sentences(strings.Split(text, "\n")...)
 			doc.Remarks = append(doc.Remarks, raceRemark{Text: lines[0], Details: lines[1:]})
@@ -104,12 +104,7 @@ func WriteRaces(w io.Writer, r *report.Races) error {
 
 // violationsFirst puts the confirmed races before the undecided ones, among the groups and within each.
 func violationsFirst(groups []report.RaceGroup) []report.RaceGroup {
-	rank := func(p *report.RacePair) int {
-		if p.Verdict == spec.Violation {
-			return 0
-		}
-		return 1
-	}
+	rank := func(p *report.RacePair) int { return algo.OneIf(p.Verdict != spec.Violation) }
 	for _, group := range groups {
 		algo.SortStableFunc(group.Pairs, func(a, b *report.RacePair) int { return rank(a) - rank(b) })
 	}

@@ -26,8 +26,7 @@ type run struct {
 	place  []int32          // the inverse of byCall
 	codes  map[string]int32 // of the keys
 
-	clock  report.Clock
-	origin int64 // that of clock; the page counts its times from there
+	clock report.Clock // the page counts its times from clock.Origin
 
 	faults []anomaly.Fault
 	ages   []consistency.Age // nil if the model cannot tell
@@ -67,7 +66,6 @@ func newRun(in *report.Input) *run {
 			}
 		}
 	}
-	r.origin = r.clock.Origin
 	r.texts = make(map[int32]string, min(r.v.N, 2*budgets[0].Ops))
 	r.hintNames = r.v.Hints.Names()
 	r.faults = anomaly.Faults(r.about)
@@ -220,14 +218,11 @@ func (r *run) events(x int32) span {
 	return r.times(x)
 }
 
-// timed reports whether the history has times.
-func (r *run) timed() bool { return r.clock.Timed }
-
 // op describes an operation, with at most size bytes of its text.
 func (b builder) op(x int32, size int) op {
 	v, s, raw, short := b.v, b.in.Subject, b.in.Raw, b.limits.Short
 	age := b.age(x)
-	o := op{Time: b.times(x).since(b.origin), Order: b.events(x), Behind: age.Versions, Late: age.Time,
+	o := op{Time: b.times(x).since(b.clock.Origin), Order: b.events(x), Behind: age.Versions, Late: age.Time,
 		Outcome: [...]string{history.OK: "ok", history.Fail: "failed", history.Info: "pending"}[b.outcome(x)]}
 	if int(x) >= v.N {
 		i := int(b.failed[int(x)-v.N])

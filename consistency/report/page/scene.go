@@ -27,7 +27,7 @@ func (b builder) shown() []*spec.Part {
 
 // data makes a scene for each part, and gathers the operations that they need.
 func (b builder) data(parts []*spec.Part) *data {
-	d := &data{Timed: b.timed(), Split: b.in.Verdict.Split, Total: len(b.byCall), Ops: []op{}}
+	d := &data{Timed: b.clock.Timed, Split: b.in.Verdict.Split, Total: len(b.byCall), Ops: []op{}}
 	pool, share := make(pool, d.Total), b.limits.Ops/len(parts)
 	steps := share / 3
 	if d.Total <= b.limits.Ops {
@@ -106,7 +106,7 @@ func (s *scene) references() []*int32 {
 // scene describes a part, whose operations are ops.
 func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 	short := b.limits.Short
-	s := scene{Key: short(p.Key), Timed: b.timed(), Focus: stuckAt(p)}
+	s := scene{Key: short(p.Key), Timed: b.clock.Timed, Focus: stuckAt(p)}
 	if s.Focus < 0 && len(ops) > 0 {
 		s.Focus = ops[0]
 	}
@@ -152,7 +152,8 @@ func (b builder) coreOp(o anomaly.Op) coreOp {
 		times.to = *o.Return
 	}
 	c := coreOp{At: -1, Culprit: o.Culprit, op: op{ID: o.ID, File: short(o.File), Line: o.Line, Process: short(o.Process), Node: short(o.Node),
-		Key: short(o.Key), Text: short(o.Brief(b.limits.Label)), Outcome: o.Outcome, Time: times.since(b.origin), Order: span{o.From, o.To}}}
+		Key: short(o.Key), Text: short(o.Brief(b.limits.Label)), Outcome: o.Outcome,
+		Time: times.since(b.clock.Origin), Order: span{o.From, o.To}}}
 	b.markTimeout(&c.op, o.At)
 	for _, h := range head(o.Hints, b.limits.hints) {
 		c.Hints = append(c.Hints, short(h.Name+" "+h.Value))
@@ -253,7 +254,7 @@ func (b builder) drawnFaults(scenes []scene) []fault {
 
 func (b builder) faultsOf(all []anomaly.Fault) (list []fault) {
 	for _, f := range all {
-		list = append(list, fault{b.limits.Short(f.Text), span{f.From, f.To}.since(b.origin)})
+		list = append(list, fault{b.limits.Short(f.Text), span{f.From, f.To}.since(b.clock.Origin)})
 	}
 	return list
 }

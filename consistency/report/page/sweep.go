@@ -206,28 +206,26 @@ func (b sweepBuilder) title() string {
 // A gridAxis collects the stores, or the fault profiles, in the order in which they first appear.
 type gridAxis struct {
 	headings    []heading
-	indexByName map[string]int
+	indexByName map[string]int32
 }
 
 // add returns the index of the store or profile with this name. If that is new, it gets the heading h.
 func (a *gridAxis) add(name string, h heading) int {
-	i, ok := a.indexByName[name]
-	if !ok {
-		i = len(a.headings)
-		a.indexByName[name] = i
+	i, isNew := algo.Number(a.indexByName, name)
+	if isNew {
 		a.headings = append(a.headings, h)
 	}
 	if a.headings[i].Claim == "" { // a run that never ended has no claim, so a later run may have to supply it
 		a.headings[i].Claim = h.Claim
 	}
-	return i
+	return int(i)
 }
 
 // sortIntoCells returns the headings of the stores and of the fault profiles, and the runs of each pair of
 // indexes into them.
 func (b sweepBuilder) sortIntoCells() (stores, profiles []heading, runs map[[2]int][]*report.SweepRun) {
-	storeAxis := gridAxis{indexByName: map[string]int{}}
-	profileAxis := gridAxis{indexByName: map[string]int{}}
+	storeAxis := gridAxis{indexByName: map[string]int32{}}
+	profileAxis := gridAxis{indexByName: map[string]int32{}}
 	runs = map[[2]int][]*report.SweepRun{}
 	short := b.limits.Short
 	for i := range b.Runs {
