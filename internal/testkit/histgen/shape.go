@@ -1,6 +1,7 @@
 package histgen
 
 import (
+	"iter"
 	"slices"
 
 	"pinyon/engine/history"
@@ -27,11 +28,10 @@ func (g *Gen) intervals(raw *history.Records, n int) {
 		span, zero = 2+g.r.IntN(3), 2
 		unanswered = []int{1, 4, 8}[g.r.IntN(3)]
 	}
-	process := len(lanes)
 	clients := make([]history.Value, len(lanes)) // by process; Absent stands for the process itself
 	for lane, count := range lanes {
 		p := lane
-		for _, at := range g.times(count, span) {
+		for at := range g.times(count, span) {
 			op := history.Op[history.Value, history.Value]{Process: p, Invoke: at[0], Return: at[1]}
 			if g.chance(1, zero) {
 				op.Return = op.Invoke
@@ -39,8 +39,7 @@ func (g *Gen) intervals(raw *history.Records, n int) {
 			switch {
 			case g.chance(unanswered, 12):
 				op.Outcome, op.Return = history.Info, 0
-				p = process // the client goes on as another process
-				process++
+				p = len(clients) // the client goes on as another process
 				clients = append(clients, history.Int(int64(lane)))
 			case g.chance(1, 14):
 				op.Outcome = history.Fail
@@ -53,18 +52,14 @@ func (g *Gen) intervals(raw *history.Records, n int) {
 	}
 }
 
-// times returns count intervals that do not overlap, in order.
-func (g *Gen) times(count, span int) [][2]int64 {
+// times returns count intervals that do not overlap, in order. Each is a start and an end.
+func (g *Gen) times(count, span int) iter.Seq[[]int64] {
 	ends := make([]int64, 2*count)
 	for i := range ends {
 		ends[i] = int64(g.r.IntN(span))
 	}
 	slices.Sort(ends)
-	at := make([][2]int64, count)
-	for i := range at {
-		at[i] = [2]int64{ends[2*i], ends[2*i+1]}
-	}
-	return at
+	return slices.Chunk(ends, 2)
 }
 
 // keys gives each operation its key, so that one key is the most frequent case.
@@ -109,7 +104,7 @@ func crowded(raw *history.Records) bool {
 func (g *Gen) lines(raw *history.Records) {
 	raw.Origins = make([]history.Origin, len(raw.Ops))
 	next := make([]int, len(raw.Ops)) // events written: 0, 1 the call, 2 both
-	for seq := int32(0); ; {
+	for seq := int32(0); ; seq++ {
 		var ready []int
 		at := int64(0)
 		for i := range raw.Ops {
@@ -141,6 +136,5 @@ func (g *Gen) lines(raw *history.Records) {
 		} else {
 			o.DoneLine, o.DoneSeq = seq+1, seq
 		}
-		seq++
 	}
 }

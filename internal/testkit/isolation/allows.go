@@ -167,26 +167,32 @@ func (s *search) extend(n int) bool {
 			continue
 		}
 		s.place(n, t)
+		mustSee := predecessors | s.conflicts(n)
 		if s.visibility >= prefix {
-			if s.hasSnapshot(n, predecessors) && s.extend(n+1) {
+			if s.hasSnapshot(n, mustSee) && s.extend(n+1) {
 				return true
 			}
-		} else if s.extendWithVersions(n, predecessors) {
+		} else if s.extendWithVersions(n, mustSee) {
 			return true
 		}
 	}
 	return false
 }
 
+// conflicts returns the earlier writers of the keys that order[n] writes, if the level requires it to see them.
+func (s *search) conflicts(n int) (set txnSet) {
+	for _, step := range s.txns[s.order[n]].Steps {
+		if (s.visibility == parallel || s.visibility == snapshot) && !step.Read {
+			set |= s.writers(n, step.Key)
+		}
+	}
+	return set
+}
+
 // hasSnapshot reports whether all reads of order[n] fit one prefix that includes mustSee, and whatever
 // else the level requires.
 func (s *search) hasSnapshot(n int, mustSee txnSet) bool {
 	t := &s.txns[s.order[n]]
-	for _, step := range t.Steps {
-		if s.visibility == snapshot && !step.Read {
-			mustSee |= s.writers(n, step.Key)
-		}
-	}
 	if s.visibility == serializable {
 		mustSee = s.prefixes[n]
 	}
@@ -203,14 +209,9 @@ func (s *search) hasSnapshot(n int, mustSee txnSet) bool {
 }
 
 // extendWithVersions reports whether the reads of order[n] can choose versions with which the order can be
-// completed. It serves the levels below prefix. mustSee holds the predecessors of order[n].
+// completed. It serves the levels below prefix. mustSee holds the predecessors of order[n], and its conflicts.
 func (s *search) extendWithVersions(n int, mustSee txnSet) bool {
 	t := s.order[n]
-	for _, step := range s.txns[t].Steps {
-		if s.visibility == parallel && !step.Read {
-			mustSee |= s.writers(n, step.Key)
-		}
-	}
 	start := versionsRead{mustSee: mustSee}
 	if s.visibility < causal { // the versions that t reads do not constrain later transactions
 		return s.chooseVersions(n, 0, start, func(txnSet) bool { return true }) && s.extend(n+1)

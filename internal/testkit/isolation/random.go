@@ -212,7 +212,7 @@ func (g *generator) commitAll() {
 func (g *generator) visible(n int) txnSet {
 	t := g.order[n]
 	some := txnSet(g.Uint32()) & g.prefixes[n] // a random subset of the earlier transactions
-	mustSee := g.predecessors(g.txns, t)
+	mustSee := g.predecessors(g.txns, t) | g.conflicts(n)
 	switch g.visibility {
 	case uncommitted, committed, monotonic:
 		return some
@@ -220,11 +220,6 @@ func (g *generator) visible(n int) txnSet {
 		return some | mustSee
 	case repeatable, serializable:
 		return g.prefixes[n]
-	}
-	for _, step := range g.txns[t].Steps {
-		if (g.visibility == parallel || g.visibility == snapshot) && !step.Read {
-			mustSee |= g.writers(n, step.Key)
-		}
 	}
 	if g.visibility < prefix {
 		// A smaller subset, because the closure adds to it.

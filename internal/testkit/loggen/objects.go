@@ -234,11 +234,9 @@ func (o *Object) randomUpdate(r *rand.Rand) call {
 	return c
 }
 
-// wrongResult returns another result of the same kind.
+// wrongResult returns another result of the same kind. result is not "".
 func (o *Object) wrongResult(r *rand.Rand, result string) string {
 	switch result {
-	case "":
-		return ""
 	case "true":
 		return "false"
 	case "false":

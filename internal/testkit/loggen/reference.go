@@ -84,9 +84,8 @@ type progress struct {
 // judge decides some operations of a case.
 type judge struct {
 	*Case
-	rule     Rule
-	members  []int
-	gapsBind bool
+	rule    Rule
+	members []int
 	// only, if not nil, is the one order to try.
 	only []int32
 	seen map[progress]bool
@@ -119,9 +118,7 @@ func (c *Case) AllowsOrder(order []int32) bool {
 }
 
 func (c *Case) newJudge(rule Rule, members []int) *judge {
-	j := &judge{Case: c, rule: rule, members: members, seen: map[progress]bool{}}
-	j.gapsBind = c.OwnPositions && rule != NoGaps
-	return j
+	return &judge{Case: c, rule: rule, members: members, seen: map[progress]bool{}}
 }
 
 // hasBatch reports whether two writes certainly occupy one position.
@@ -255,7 +252,7 @@ func (j *judge) takePosition(p *progress, op *operation, changes bool) bool {
 	}
 	log := j.logOf(op)
 	switch {
-	case !j.gapsBind, op.pending && j.isExempt(op), !op.pending && !op.hinted:
+	case !j.OwnPositions, j.rule == NoGaps, op.pending && j.isExempt(op), !op.pending && !op.hinted:
 	case op.pending:
 		p.last[log]++
 		for j.isOccupied(log, p.last[log]) {
@@ -287,7 +284,7 @@ func (j *judge) mayFollowWriteOfItsPosition(p *progress, op *operation) bool {
 	for i := range j.ops {
 		other := &j.ops[i]
 		mayBeEarlier := p.placed[i] || !slices.Contains(j.members, i)
-		if other != op && mayBeEarlier && other.hinted && !other.isRead() && j.tie(other, op) {
+		if other != op && mayBeEarlier && !other.isRead() && j.tie(other, op) {
 			return true
 		}
 	}

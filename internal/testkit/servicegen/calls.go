@@ -35,7 +35,6 @@ type operation struct {
 	name      string
 	isRead    bool
 	mayRefuse bool // if it returns Missing, it has changed nothing
-	oneKey    bool // it touches only A
 	chooses   bool // the state and the input do not determine what it does
 	joinsAll  bool // it is a write that lists the keys
 }
@@ -43,8 +42,8 @@ type operation struct {
 // operations are all kinds of call. A call that adds to a missing key takes it for 0. The target of a key is the key
 // whose number is its value, modulo the number of keys in use.
 var operations = []operation{
-	{name: "get", isRead: true, oneKey: true},         // returns A
-	{name: "has", isRead: true, oneKey: true},         // returns 1 if A exists
+	{name: "get", isRead: true},                       // returns A
+	{name: "has", isRead: true},                       // returns 1 if A exists
 	{name: "sum", isRead: true},                       // returns A + B
 	{name: "follow", isRead: true},                    // returns the target of A, or Missing if A is
 	{name: "get-many", isRead: true},                  // returns a checksum of all keys, which it asks for by name
@@ -52,25 +51,25 @@ var operations = []operation{
 	{name: "count", isRead: true},                     // returns the number of keys that exist
 	{name: "get-either", isRead: true, chooses: true}, // returns A or B
 
-	{name: "put", oneKey: true},                     // sets A to N
-	{name: "delete", oneKey: true},                  // deletes A, without reading it
-	{name: "add", oneKey: true},                     // adds N to A
-	{name: "exchange", oneKey: true},                // sets A to N, and returns the old value
-	{name: "insert", mayRefuse: true, oneKey: true}, // sets A to N, unless it exists
-	{name: "take", oneKey: true},                    // deletes A and returns its value; impossible if it is missing
-	{name: "put-both"},                              // sets A and B to N
-	{name: "copy"},                                  // sets B to A, or deletes it if A is missing
-	{name: "swap"},                                  // exchanges the values of A and B
-	{name: "move", mayRefuse: true},                 // moves N from A to B, if A has that much
-	{name: "add-to-target", mayRefuse: true},        // adds N to the target of A, if A exists
+	{name: "put"},                            // sets A to N
+	{name: "delete"},                         // deletes A, without reading it
+	{name: "add"},                            // adds N to A
+	{name: "exchange"},                       // sets A to N, and returns the old value
+	{name: "insert", mayRefuse: true},        // sets A to N, unless it exists
+	{name: "take"},                           // deletes A and returns its value; impossible if it is missing
+	{name: "put-both"},                       // sets A and B to N
+	{name: "copy"},                           // sets B to A, or deletes it if A is missing
+	{name: "swap"},                           // exchanges the values of A and B
+	{name: "move", mayRefuse: true},          // moves N from A to B, if A has that much
+	{name: "add-to-target", mayRefuse: true}, // adds N to the target of A, if A exists
 
 	{name: "evict", mayRefuse: true, joinsAll: true}, // deletes the first key with the greatest value, and returns it
 	{name: "raise-all", joinsAll: true},              // adds 1 to every key that exists
 	{name: "put-count", joinsAll: true},              // sets A to 0, and then to the number of keys that exist
 
-	{name: "maybe-put", oneKey: true, chooses: true}, // sets A to N, or does nothing
-	{name: "add-to-either", chooses: true},           // adds N to A or to B
-	{name: "create", chooses: true},                  // sets some missing key in use to N, and returns that key
+	{name: "maybe-put", chooses: true},     // sets A to N, or does nothing
+	{name: "add-to-either", chooses: true}, // adds N to A or to B
+	{name: "create", chooses: true},        // sets some missing key in use to N, and returns that key
 }
 
 // IsRead is the ReadOnly of both models.

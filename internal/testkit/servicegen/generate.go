@@ -26,8 +26,6 @@ type Options struct {
 	Timeouts int
 	// Hints lets half the cases have hints.
 	Hints bool
-	// OneKey limits the calls to those that touch only their key A.
-	OneKey bool
 	// OnlyLags gives every case a replica with the whole MaxLag, and no other fault.
 	OnlyLags bool
 	// Sticky keeps a process from reading an older state than it has read or written before.
@@ -139,7 +137,7 @@ func (g *generator) drawService() {
 	var reads, writes []operation
 	for _, op := range operations {
 		switch {
-		case g.OneKey && !op.oneKey, !g.UsesStep && (op.chooses || op.name == "take"):
+		case !g.UsesStep && (op.chooses || op.name == "take"):
 		case op.isRead:
 			reads = append(reads, op)
 		default:

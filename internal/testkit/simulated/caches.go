@@ -69,10 +69,7 @@ func (kind cache) choose(s *cacheState, c *client) call {
 	in := ""
 	switch {
 	case f == "wait":
-		return call{f: f, apply: func() string {
-			s.flush(len(s.buffer))
-			return ""
-		}}
+		return call{f: f, apply: withoutOutput(func() { s.flush(len(s.buffer)) })}
 	case f == "clear":
 		return call{f: f, apply: func() string {
 			clear(s.entries)

@@ -20,6 +20,14 @@ type call struct {
 	neverDelayed bool
 }
 
+// withoutOutput makes the apply of a call that has this effect and returns nothing.
+func withoutOutput(effect func()) func() string {
+	return func() string {
+		effect()
+		return ""
+	}
+}
+
 // rejected is the output of a call that had no effect, and is recorded as failed.
 const rejected = "rejected"
 

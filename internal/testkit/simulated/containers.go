@@ -81,15 +81,9 @@ func container(next selector, put, take string, peek ...string) chooser[[]int] {
 		v := c.newValue()
 		switch f {
 		case "push-front":
-			return call{f: f, in: toJSON(v), apply: func() string {
-				*list = slices.Insert(*list, 0, v)
-				return ""
-			}}
+			return call{f: f, in: toJSON(v), apply: withoutOutput(func() { *list = slices.Insert(*list, 0, v) })}
 		case put:
-			return call{f: f, in: toJSON(v), apply: func() string {
-				*list = append(*list, v)
-				return ""
-			}}
+			return call{f: f, in: toJSON(v), apply: withoutOutput(func() { *list = append(*list, v) })}
 		case "drain":
 			return call{f: f, apply: func() string {
 				all := *list
@@ -136,10 +130,7 @@ func batchQueue(list *[]int, c *client) call {
 	v := c.newValue()
 	batchSize := 1 + c.IntN(3)
 	if f == "enqueue" {
-		return call{f: f, in: toJSON(v), apply: func() string {
-			*list = append(*list, v)
-			return ""
-		}}
+		return call{f: f, in: toJSON(v), apply: withoutOutput(func() { *list = append(*list, v) })}
 	}
 	return call{f: f, apply: func() string {
 		n := min(batchSize, len(*list))
@@ -167,10 +158,7 @@ func redeliveringQueue(s *redeliveryState, c *client) call {
 	case f == "drain":
 		return call{f: f, apply: func() string { return jsonList(s.queued) }}
 	case f == "enqueue":
-		return call{f: f, in: toJSON(v), apply: func() string {
-			s.queued = append(s.queued, v)
-			return ""
-		}}
+		return call{f: f, in: toJSON(v), apply: withoutOutput(func() { s.queued = append(s.queued, v) })}
 	case f == "dequeue" || len(s.received) == 0 || c.unseen:
 		// An ack or nack needs an element that was received, which an unseen call must not mention.
 		got := 0

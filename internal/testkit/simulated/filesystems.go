@@ -132,10 +132,7 @@ func extent(file *[]byte, c *client) call {
 			return toJSON(string((*file)[min(offset, len(*file)):min(offset+n, len(*file))]))
 		}}
 	case "truncate":
-		return call{f: f, in: toJSON(offset), apply: func() string {
-			resize(offset)
-			return ""
-		}}
+		return call{f: f, in: toJSON(offset), apply: withoutOutput(func() { resize(offset) })}
 	}
 	return call{f: f, apply: func() string { return "" }}
 }
@@ -161,10 +158,7 @@ func closeToOpen(file *cachedFile, c *client) call {
 	switch {
 	case f == "open", f == "use" && !file.isOpen[id]:
 		return call{f: "open", key: keyX, neverDelayed: true, acked: func() { file.isOpen[id] = true },
-			apply: func() string {
-				file.copies[id] = slices.Clone(file.server)
-				return ""
-			}}
+			apply: withoutOutput(func() { file.copies[id] = slices.Clone(file.server) })}
 	case f == "close", f == "use" && (file.dirty[id] && c.IntN(4) > 0 || c.IntN(8) == 0):
 		return call{f: "close", key: keyX, neverDelayed: true, acked: func() { file.isOpen[id] = false },
 			apply: func() string {

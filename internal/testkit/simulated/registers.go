@@ -61,15 +61,9 @@ func register(ops ...string) chooser[int] {
 		v := c.newValue()
 		switch f {
 		case "write", "put":
-			return call{f: f, in: toJSON(v), apply: func() string {
-				*held = v
-				return ""
-			}}
+			return call{f: f, in: toJSON(v), apply: withoutOutput(func() { *held = v })}
 		case "delete":
-			return call{f: f, apply: func() string {
-				*held = 0
-				return ""
-			}}
+			return call{f: f, apply: withoutOutput(func() { *held = 0 })}
 		case "exists":
 			return call{f: f, apply: func() string { return toJSON(*held != 0) }}
 		case "replace":
@@ -102,10 +96,7 @@ func syncMap(m *map[string]int, c *client) call {
 	in := toJSON(v)
 	switch f {
 	case "clear":
-		return call{f: f, apply: func() string {
-			clear(*m)
-			return ""
-		}}
+		return call{f: f, apply: withoutOutput(func() { clear(*m) })}
 	case "get", "get-and-delete":
 		v = 0 // to store 0 is to delete the key
 		in = ""
@@ -138,15 +129,9 @@ func appendable(held *string, c *client) call {
 	piece := fmt.Sprint(c.newValue(), ";")
 	switch f {
 	case "put":
-		return call{f: f, in: toJSON(piece), apply: func() string {
-			*held = piece
-			return ""
-		}}
+		return call{f: f, in: toJSON(piece), apply: withoutOutput(func() { *held = piece })}
 	case "append":
-		return call{f: f, in: toJSON(piece), apply: func() string {
-			*held += piece
-			return ""
-		}}
+		return call{f: f, in: toJSON(piece), apply: withoutOutput(func() { *held += piece })}
 	}
 	return call{f: f, apply: func() string {
 		if *held == "" {
@@ -194,10 +179,7 @@ func counter(ops ...string) chooser[int] {
 		n := c.amount()
 		switch f {
 		case "add":
-			return call{f: f, in: toJSON(n), apply: func() string {
-				*sum += n
-				return ""
-			}}
+			return call{f: f, in: toJSON(n), apply: withoutOutput(func() { *sum += n })}
 		case "add-and-get":
 			return call{f: f, in: toJSON(n), apply: func() string {
 				*sum += n

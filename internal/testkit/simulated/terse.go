@@ -48,15 +48,9 @@ func listingNames(store *map[string]int, c *client) call {
 	switch f {
 	case "put":
 		value := c.newValue()
-		return call{f: f, key: key, in: toJSON(value), apply: func() string {
-			(*store)[key] = value
-			return ""
-		}}
+		return call{f: f, key: key, in: toJSON(value), apply: withoutOutput(func() { (*store)[key] = value })}
 	case "delete":
-		return call{f: f, key: key, apply: func() string {
-			delete(*store, key)
-			return ""
-		}}
+		return call{f: f, key: key, apply: withoutOutput(func() { delete(*store, key) })}
 	}
 	return call{f: f, key: key, apply: func() string { return nullIfZero((*store)[key]) }}
 }
