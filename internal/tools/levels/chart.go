@@ -89,9 +89,9 @@ func chartSVG(c *levelchart.Chart, withLegend bool) string {
 	for i, e := range c.Edges {
 		drawEdge(&b, l, l.routes[i], e.Blind, top, tall)
 	}
-	for i := range l.boxes {
-		if l.boxes[i].node >= 0 {
-			drawBox(&b, &l.boxes[i], kindClass[c.Nodes[l.boxes[i].node].Kind][0], top[l.boxes[i].layer], tall[l.boxes[i].layer])
+	for _, x := range l.boxes {
+		if x.node >= 0 {
+			drawBox(&b, &x, kindClass[c.Nodes[x.node].Kind][0], top[x.layer], tall[x.layer])
 		}
 	}
 	if withLegend {
@@ -112,15 +112,14 @@ func drawEdge(b *strings.Builder, l *layout, route []int, blind bool, top, tall 
 	first := &l.boxes[route[0]]
 	y := top[first.layer] + tall[first.layer]/2 + half(first)
 	fmt.Fprintf(b, `<path class="%s" d="M%d %d`, class, first.x, y)
-	for _, n := range route[1:] {
+	for i, n := range route[1:] {
 		x := &l.boxes[n]
 		end := top[x.layer]
 		if x.node >= 0 {
 			end += tall[x.layer]/2 - half(x)
 		}
 		middle := (y + end) / 2
-		fmt.Fprintf(b, " C%d %d %d %d %d %d", l.boxes[route[0]].x, middle, x.x, middle, x.x, end)
-		route = route[1:]
+		fmt.Fprintf(b, " C%d %d %d %d %d %d", l.boxes[route[i]].x, middle, x.x, middle, x.x, end)
 		if y = end; x.node < 0 {
 			y = top[x.layer] + tall[x.layer]
 			fmt.Fprintf(b, " V%d", y)

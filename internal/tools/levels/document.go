@@ -5,6 +5,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/consistency"
@@ -150,12 +151,7 @@ func listedLevels() ([]consistency.Info, error) {
 		Params: ":N | :DURATION | :N,DURATION",
 		Doc:    level.Doc,
 	}
-	var levels []consistency.Info
-	for _, l := range consistency.Levels() {
-		if l.Name == "bounded-staleness" {
-			levels = append(levels, maxStaleness)
-		}
-		levels = append(levels, l)
-	}
-	return levels, nil
+	levels := consistency.Levels()
+	at := slices.IndexFunc(levels, func(l consistency.Info) bool { return l.Name == "bounded-staleness" })
+	return slices.Insert(levels, at, maxStaleness), nil
 }

@@ -37,8 +37,8 @@ const (
 )
 
 func layOut(c *levelchart.Chart) *layout {
-	l := &layout{}
 	depth := depths(c)
+	l := &layout{layers: make([][]int, slices.Max(depth)+1)}
 	for i, n := range c.Nodes {
 		lines := labelLines(n)
 		width := slices.Max(algo.Map(lines, func(s string) int { return len([]rune(s))*charWidth + 16 }))
@@ -64,9 +64,6 @@ func layOut(c *levelchart.Chart) *layout {
 
 // add appends a box to its layer and returns its number.
 func (l *layout) add(b box) int {
-	for len(l.layers) <= b.layer {
-		l.layers = append(l.layers, nil)
-	}
 	l.boxes = append(l.boxes, b)
 	l.layers[b.layer] = append(l.layers[b.layer], len(l.boxes)-1)
 	return len(l.boxes) - 1

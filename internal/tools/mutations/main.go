@@ -88,18 +88,12 @@ func share(ms []mutation, part string) (mine []mutation, err error) {
 // standing checks that the fragment of every mutation stands exactly once in
 // its file, also of those that do not run now.
 func standing(root string, ms []mutation) (err error) {
-	files := map[string]string{}
 	for _, m := range ms {
-		text, ok := files[m.File]
-		if !ok {
-			data, readErr := os.ReadFile(filepath.Join(root, m.File))
-			if readErr != nil {
-				return readErr
-			}
-			text = string(data)
-			files[m.File] = text
+		text, readErr := os.ReadFile(filepath.Join(root, m.File))
+		if readErr != nil {
+			return readErr
 		}
-		if n := strings.Count(text, m.Old); n != 1 {
+		if n := strings.Count(string(text), m.Old); n != 1 {
 			err = errors.Join(err, fmt.Errorf("%s: its fragment stands %d times in %s, not once:\n%s", m.Name, n, m.File, m.Old))
 		}
 	}

@@ -210,15 +210,13 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 	case err == nil && !strings.Contains(text, "--- PASS: "+m.Test+" "):
 		return fmt.Errorf("NO TEST %s in %s", m.Test, m.Package)
 	case err == nil:
-		err = errors.New("SURVIVED " + m.Test)
+		return errors.New("SURVIVED " + m.Test)
 	case strings.Contains(text, "panic: test timed out"):
-		err = errors.New("TIMED OUT " + m.Test)
+		return errors.New("TIMED OUT " + m.Test)
 	case strings.Contains(text, "--- FAIL: "+m.Test) || strings.Contains(text, "panic: ") || strings.Contains(text, "fatal error: "):
-		err = r.passes(ctx, m.suite.binary, m.mutation, thorough, time.Since(start))
-	default:
-		err = fmt.Errorf("FAILED OTHERWISE: %w", err)
+		return r.passes(ctx, m.suite.binary, m.mutation, thorough, time.Since(start))
 	}
-	return err
+	return fmt.Errorf("FAILED OTHERWISE: %w", err)
 }
 
 // passes checks that the test passes unmutated. Under a short time limit it is enough

@@ -38,10 +38,10 @@ func (r release) writeArchives(tree, bin string) {
 		name := fmt.Sprintf("pinyon_%s_%s_%s", r.version, goos, goarch)
 		executable := file{name: filepath.Base(program), data: data, executable: true}
 		archive := pack(name, append([]file{executable}, common...))
-		check(writeFiles(r.out, file{name: name + suffix, data: archive}))
+		writeFiles(r.out, file{name: name + suffix, data: archive})
 		sums.data = fmt.Appendf(sums.data, "%x  %s\n", sha256.Sum256(archive), name+suffix)
 	}
-	check(writeFiles(r.out, sums))
+	writeFiles(r.out, sums)
 }
 
 // build compiles pinyon for one platform into bin, and returns the program's path. Without cgo the program is

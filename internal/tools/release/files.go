@@ -33,17 +33,12 @@ func (f file) mode() fs.FileMode {
 }
 
 // writeFiles writes the files below dir, and creates the directories that they need.
-func writeFiles(dir string, files ...file) error {
+func writeFiles(dir string, files ...file) {
 	for _, f := range files {
 		path := filepath.Join(dir, f.name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			return err
-		}
-		if err := os.WriteFile(path, f.data, f.mode()); err != nil {
-			return err
-		}
+		check(os.MkdirAll(filepath.Dir(path), 0o755))
+		check(os.WriteFile(path, f.data, f.mode()))
 	}
-	return nil
 }
 
 // zipArchive returns a zip archive with the files under dir. It has no entries for

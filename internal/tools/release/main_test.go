@@ -26,9 +26,7 @@ func must(t *testing.T, dir string, argv ...string) string {
 
 func write(t *testing.T, dir, name, text string) {
 	t.Helper()
-	if err := writeFiles(dir, file{name: name, data: []byte(text)}); err != nil {
-		t.Fatal(err)
-	}
+	writeFiles(dir, file{name: name, data: []byte(text)})
 }
 
 func contains(t *testing.T, got any, want string) {
@@ -53,9 +51,7 @@ func newRelease(t *testing.T, files ...file) release {
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(dir, "config"))
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	r := release{version: testVersion, module: testModule, repo: t.TempDir(), out: filepath.Join(dir, "dist"), log: new(strings.Builder)}
-	if err := writeFiles(r.repo, append([]file{adaptersMod, {name: adaptersDir + "/go.sum"}}, files...)...); err != nil {
-		t.Fatal(err)
-	}
+	writeFiles(r.repo, append([]file{adaptersMod, {name: adaptersDir + "/go.sum"}}, files...)...)
 	must(t, r.repo, "git", "init")
 	must(t, r.repo, "git", "add", "--force", ".")
 	must(t, r.repo, "git", "commit", "--message", "Start")

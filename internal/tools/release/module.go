@@ -47,7 +47,7 @@ func (r release) rehostModule(tree, dir string) {
 	for i, f := range files {
 		files[i].data = rehost(f, r.module, dir)
 	}
-	check(writeFiles(filepath.Join(tree, dir), files...))
+	writeFiles(filepath.Join(tree, dir), files...)
 }
 
 // tagAndPublish tags the clone's commit as a version of the module in dir, and writes the four files by which a
@@ -65,11 +65,11 @@ func (r release) tagAndPublish(tree, dir, version, date string) {
 	archive := zipArchive(module+"@"+version, files)
 	// A proxy writes each capital letter of a path as ! and the small letter.
 	escaped := strings.ToLower(regexp.MustCompile(`[A-Z]`).ReplaceAllString(module, "!$0"))
-	check(writeFiles(filepath.Join(r.out, "proxy", escaped, "@v"),
+	writeFiles(filepath.Join(r.out, "proxy", escaped, "@v"),
 		file{name: "list", data: []byte(r.version + "\n")}, // never the -src version
 		file{name: version + ".info", data: fmt.Appendf(nil, `{"Version":%q,"Time":%q}`, version, date)},
 		file{name: version + ".mod", data: mod},
-		file{name: version + ".zip", data: archive}))
+		file{name: version + ".zip", data: archive})
 }
 
 // moduleFiles reads what Go counts as the module in the directory tree: regular files outside nested modules.
