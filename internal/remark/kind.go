@@ -78,6 +78,16 @@ func Kinds() []Kind {
 	return slices.SortedFunc(slices.Values(kinds), func(a, b Kind) int { return cmp.Compare(a.Code, b.Code) })
 }
 
+// codesWhere returns the codes of the kinds for which holds is true.
+func codesWhere(holds func(Kind) bool) (codes []string) {
+	for _, k := range kinds {
+		if holds(k) {
+			codes = append(codes, k.Code)
+		}
+	}
+	return codes
+}
+
 // KindOf returns the kind that has the code, or else Custom.
 func KindOf(code string) Kind {
 	if at := slices.IndexFunc(kinds, func(k Kind) bool { return k.Code == code }); at >= 0 {

@@ -56,11 +56,5 @@ func IsQuestion(w spec.Weight) bool { return w == spec.Question || w == spec.Amb
 // AndQuestions returns allow with the codes of all questions. The history of a run is checked with these, because an
 // error would hide what else the run has found. report.Run.Verdict then refuses those that the user has not allowed.
 func AndQuestions(allow []string) []string {
-	codes := slices.Clone(allow)
-	for _, k := range kinds {
-		if IsQuestion(k.Weight) {
-			codes = append(codes, k.Code)
-		}
-	}
-	return codes
+	return slices.Concat(allow, codesWhere(func(k Kind) bool { return IsQuestion(k.Weight) }))
 }

@@ -25,14 +25,7 @@ func PolicyOf(require, allow []string) Policy {
 
 // AllWarnings returns the code of each warning. Pinyon allows them all in its own trial checks, of which it needs only
 // to know whether there is a violation.
-func AllWarnings() (codes []string) {
-	for _, k := range kinds {
-		if k.IsWarning() {
-			codes = append(codes, k.Code)
-		}
-	}
-	return codes
-}
+func AllWarnings() []string { return codesWhere(Kind.IsWarning) }
 
 // Refuses reports whether a warning of this kind keeps a history from passing.
 func (p Policy) Refuses(k Kind) bool { return p.refuses(spec.Remark{Code: k.Code, Weight: k.Weight}) }

@@ -61,18 +61,14 @@ func changesOfMembers(path string, before, after []item) (changes []string) {
 	}
 	var added []item
 	for _, member := range after {
-		value, existed := old[member.label]
-		delete(old, member.label)
-		if existed {
+		if value, existed := old[member.label]; existed {
 			changes = append(changes, changesAt(phrase.JoinNonEmpty(".", path, member.name()), value, member.value)...)
 		} else {
 			added = append(added, member)
 		}
 	}
-	removed := slices.DeleteFunc(before, func(member item) bool {
-		_, isGone := old[member.label]
-		return !isGone
-	})
+	remains := algo.SetOf(after, func(member item) string { return member.label })
+	removed := slices.DeleteFunc(before, func(member item) bool { return remains[member.label] })
 	return append(changes, removalsAndAdditions(path, removed, added)...)
 }
 
