@@ -12,10 +12,7 @@ import (
 )
 
 // commandGroups lists every subcommand once, in the order of the help.
-var commandGroups = []struct {
-	title string
-	names string // separated by spaces
-}{
+var commandGroups = []helpGroup{
 	{title: "Check recorded histories", names: "check convert verify"},
 	{title: "Test a store", names: "run sweep race proxy probe report merge schedule"},
 	{title: "See what is built in", names: "levels models oracles stores faults"},

@@ -5,7 +5,6 @@ package cmd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,10 +13,10 @@ import (
 	"pinyon/cmd/internal/cli"
 )
 
-// flagGroup is a heading of --help with its flags.
-type flagGroup struct {
+// helpGroup is a heading of --help with its flags or subcommands.
+type helpGroup struct {
 	title string
-	names string // the names of the flags in the order of the help, separated by spaces
+	names string // in the order of the help, separated by spaces
 }
 
 // commonFlags maps each subcommand that has too many flags for one list to the flags that its help shows first.
@@ -34,7 +33,7 @@ var commonFlags = map[string]string{
 
 // flagGroups are the headings for the other flags of those subcommands. A subcommand shows the flags that it
 // has.
-var flagGroups = []flagGroup{
+var flagGroups = []helpGroup{
 	{"The store", "endpoint disposable bug option server nodes"},
 	{"Load", "clients moving-clients keys values mix rate ops think timeout"},
 	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge durable"},
@@ -51,15 +50,6 @@ var flagGroups = []flagGroup{
 }
 
 func init() { cobra.AddTemplateFunc("flagHelp", flagHelp) }
-
-// groupsOf returns the groups for the help of cmd, or nil if its flags form a single list.
-func groupsOf(cmd *cobra.Command) []flagGroup {
-	common, ok := commonFlags[cmd.Name()]
-	if !ok {
-		return nil
-	}
-	return slices.Concat([]flagGroup{{"Common flags", common}}, flagGroups)
-}
 
 // flagHelp returns the text that lists the flags of cmd. A flag appears in the first group that names it. Flags
 // that no group names come last.
@@ -82,8 +72,11 @@ func flagHelp(cmd *cobra.Command) string {
 		}
 	}
 	lastTitle := "Flags"
-	for _, g := range groupsOf(cmd) {
-		addSection(g.title, strings.Fields(g.names))
+	if common, ok := commonFlags[cmd.Name()]; ok {
+		addSection("Common flags", strings.Fields(common))
+		for _, g := range flagGroups {
+			addSection(g.title, strings.Fields(g.names))
+		}
 		lastTitle = "Other flags"
 	}
 	var all []string

@@ -3,7 +3,6 @@ package cmd
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -117,52 +116,39 @@ func (a *app) levelFile(path string) error {
 
 // levelSections returns the list of levels, grouped by their kind.
 func levelSections() []cli.Section {
-	const (
-		own = iota
-		singleOrder
-		staleness
-		causal
-		other
-		isolation
-	)
-	sections := []cli.Section{
-		own:         {Title: "Added by this program"},
-		singleOrder: {Title: "One order for all operations"},
-		staleness: {
-			Title: "Bounded staleness (docs/reference/levels.md has the difference)",
-			Rows: [][2]string{{"--max-staleness BOUND", "A flag to use instead of --level. No read is staler than " +
-				"BOUND: a time (200ms), a number of acknowledged writes (3), or both. " +
-				"Only monotonic-reads and read-your-writes can be added with --level."}},
-		},
-		causal:    {Title: "Causal consistency and session guarantees"},
-		other:     {Title: "Other levels for single operations"},
-		isolation: {Title: "Isolation levels, for transactions"},
+	own := cli.Section{Title: "Added by this program"}
+	singleOrder := cli.Section{Title: "One order for all operations"}
+	staleness := cli.Section{
+		Title: "Bounded staleness (docs/reference/levels.md has the difference)",
+		Rows: [][2]string{{"--max-staleness BOUND", "A flag to use instead of --level. No read is staler than " +
+			"BOUND: a time (200ms), a number of acknowledged writes (3), or both. " +
+			"Only monotonic-reads and read-your-writes can be added with --level."}},
 	}
-	builtIn := map[int][]string{
-		singleOrder: {"linearizable", "sequential", "ordered-sequential", "real-time-writes", "regular-sequential",
-			"single-order", "prefix-sequential"},
-		staleness: {"bounded-staleness", "k-linearizability", "prefix-staleness", "cosmos-docs", "cosmos-tla2018",
-			"cosmos-tla2022"},
-		causal: {"pram", "causal-memory", "causal-convergence", "causal", "session", "read-your-writes",
-			"read-your-writes+monotonic-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"},
-	}
+	causal := cli.Section{Title: "Causal consistency and session guarantees"}
+	other := cli.Section{Title: "Other levels for single operations"}
+	isolation := cli.Section{Title: "Isolation levels, for transactions"}
 	for i, l := range levelInfos() {
-		section := other
-		for candidate, names := range builtIn {
-			if slices.Contains(names, l.Name) {
-				section = candidate
-			}
+		section := &other
+		switch l.Name {
+		case "linearizable", "sequential", "ordered-sequential", "real-time-writes", "regular-sequential",
+			"single-order", "prefix-sequential":
+			section = &singleOrder
+		case "bounded-staleness", "k-linearizability", "prefix-staleness", "cosmos-docs", "cosmos-tla2018", "cosmos-tla2022":
+			section = &staleness
+		case "pram", "causal-memory", "causal-convergence", "causal", "session", "read-your-writes",
+			"read-your-writes+monotonic-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads":
+			section = &causal
 		}
 		switch {
 		case i < len(pinyon.RegisteredLevels()): // levelInfos lists these first
-			section = own
+			section = &own
 		case consistency.IsIsolation(l.Name):
-			section = isolation
+			section = &isolation
 		}
 		params, _, _ := strings.Cut(l.Params, " ") // the first form; the full description has all
-		sections[section].Rows = append(sections[section].Rows, [2]string{l.Name + params, firstSentence(l.Doc)})
+		section.Rows = append(section.Rows, [2]string{l.Name + params, firstSentence(l.Doc)})
 	}
-	return sections
+	return []cli.Section{own, singleOrder, staleness, causal, other, isolation}
 }
 
 func locality(local bool) string {

@@ -54,10 +54,8 @@ missing are written too.`,
 				return err
 			}
 			f.Options.Checker = f.options
-			for _, other := range ofCheck {
-				if cmd.Flags().Changed(other) {
-					return cli.Usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", other)
-				}
+			if i := slices.IndexFunc(ofCheck, cmd.Flags().Changed); i >= 0 {
+				return cli.Usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", ofCheck[i])
 			}
 			if slices.ContainsFunc(dirs, sweep.IsSweepDir) {
 				if err := onlySweeps(cmd, dirs); err != nil {

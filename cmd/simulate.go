@@ -5,6 +5,7 @@ package cmd
 // store is involved.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -32,9 +33,7 @@ func WithProtocol[S any](p simulate.Protocol[S]) Option {
 			if name, _ := p.About(); slices.Contains(protocolNames(), name) {
 				return fmt.Errorf("duplicate protocol %q", name)
 			}
-			if p.Doc == "" {
-				p.Doc = ownDoc // a stock description: "Defined by this program."
-			}
+			p.Doc = cmp.Or(p.Doc, ownDoc) // a stock description: "Defined by this program."
 			protocols = append(protocols, p)
 			return nil
 		},

@@ -19,7 +19,8 @@ import (
 
 func (a *app) verifyCommand() *cobra.Command {
 	f := &readFlags{}
-	limits := &limitFlags{}
+	var budget time.Duration
+	var maxMemory string
 	cmd := &cobra.Command{
 		Use:   "verify FILE PROOF",
 		Short: "Verify the proof of a verdict, independently of the checker",
@@ -39,11 +40,15 @@ The exit status is 0 if the proof is accepted, and 1 if it is refused. It is 2
 if the proof cannot be checked, as when too many orders are possible, the budget
 runs out, or the verdict is unknown.`,
 		Args: args(f.arity(2), "a history and a proof"),
-		RunE: func(cmd *cobra.Command, files []string) error {
+		RunE: func(cmd *cobra.Command, files []string) (err error) {
 			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
-			if err := limits.apply(&f.options); err != nil {
+			if budget < 0 {
+				return cli.Usagef("--budget cannot be negative")
+			}
+			f.options.Budget = cli.TimeLimit(budget)
+			if f.options.MaxMemory, err = parseMaxMemory(maxMemory); err != nil {
 				return err
 			}
 			defer check.LimitMemory(f.options.MaxMemory)()
@@ -59,31 +64,10 @@ runs out, or the verdict is unknown.`,
 	}
 	cmd.Flags().SortFlags = false
 	f.add(cmd)
-	limits.add(cmd)
+	cmd.Flags().DurationVar(&budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
+	cmd.Flags().StringVar(&maxMemory, "max-memory", "", maxMemoryHelp)
 	a.completeFlags(cmd)
 	return cmd
-}
-
-// limitFlags holds the flags for the budget of a verification.
-type limitFlags struct {
-	budget    time.Duration
-	maxMemory string
-}
-
-// add defines the flags on cmd, and binds them to f.
-func (f *limitFlags) add(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
-	cmd.Flags().StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
-}
-
-// apply validates the flags, and sets the limits of o from them.
-func (f *limitFlags) apply(o *pinyon.Options) (err error) {
-	if f.budget < 0 {
-		return cli.Usagef("--budget cannot be negative")
-	}
-	o.Budget = cli.TimeLimit(f.budget)
-	o.MaxMemory, err = parseMaxMemory(f.maxMemory)
-	return err
 }
 
 // answer says what became of the proof.
@@ -95,17 +79,16 @@ func (a *app) answer(path string, p *verify.File, r verify.Result) error {
 	case verify.Accepted:
 		a.Print("assumptions  %s\n", proofRules(p))
 		analyses := phrase.And(r.Analyses)
-		if r.OnlyAnalyses {
-			a.Print("accepted: %s is %s according to %s\n", path, verdictWords(p.Verdict), analyses)
-			return nil
-		}
 		claim := verdictWords(p.Verdict) + " at level " + p.Level + oracleWords(p)
-		if len(r.Analyses) > 0 {
+		switch {
+		case r.OnlyAnalyses:
+			a.Print("accepted: %s is %s according to %s\n", path, verdictWords(p.Verdict), analyses)
+		case len(r.Analyses) > 0:
 			a.Print("accepted: %s has no violation according to %s, and the evidence shows that its other keys are %s\n",
 				path, analyses, claim)
-			return nil
+		default:
+			a.Print("accepted: the evidence shows that %s is %s\n", path, claim)
 		}
-		a.Print("accepted: the evidence shows that %s is %s\n", path, claim)
 		return nil
 	case verify.Refused:
 		a.Print("refused: %s\n", history.Readable(r.Reason))
