@@ -1,6 +1,7 @@
 package gen
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/bench/own"
@@ -113,10 +114,7 @@ func (m *maker) staleValue(op *call) (history.Value, bool) {
 			return x.value, true
 		}
 	}
-	initial := m.h.Header.Initial
-	if initial == history.Absent {
-		initial = history.Null
-	}
+	initial := cmp.Or(m.h.Header.Initial, history.Null)
 	return initial, slices.ContainsFunc(writes, func(w write) bool { return w.at.Outcome == history.OK && w.at.Return < op.Invoke })
 }
 
@@ -164,9 +162,8 @@ func (m *maker) takenTwice(op *call) (history.Value, bool) {
 	if op.Out == history.Null || m.Values > 0 {
 		return history.Absent, false
 	}
-	for i := range m.h.Ops {
-		w := &m.h.Ops[len(m.h.Ops)-1-i]
-		if w != op && w.F == op.F && w.Key == op.Key && w.Out != history.Null && w.Return < op.Invoke {
+	for _, w := range slices.Backward(m.h.Ops) {
+		if w.F == op.F && w.Key == op.Key && w.Out != history.Null && w.Return < op.Invoke {
 			return w.Out, true
 		}
 	}

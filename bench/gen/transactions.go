@@ -28,7 +28,6 @@ type serialStore struct {
 	lists        bool                    // the keys hold lists, not registers
 	updates      map[int][]history.Value // by key: all values that were written or appended, oldest first
 	retiredLists map[int]int             // by slot: how many lists it has retired
-	valuesUsed   int32                   // how many values have been drawn for updates
 }
 
 // newStore returns an empty store of lists, or of registers if lists is false.
@@ -61,8 +60,8 @@ func (s *serialStore) transact(m *maker, op *call, update, happens bool) {
 			out = append(out, history.Array(readVerb, key, s.read(k)))
 			continue
 		}
-		v := m.value(s.valuesUsed)
-		s.valuesUsed++
+		v := m.value(int32(m.named))
+		m.named++
 		in = append(in, history.Array(updateVerb, key, v))
 		out = append(out, history.Array(updateVerb, key, v))
 		if happens {

@@ -107,11 +107,8 @@ func (m Model[S]) untyped() Untyped {
 		return ok, next
 	}
 	if m.Steps != nil {
-		u.Steps = func(s, in, out any) (all []any) {
-			for _, next := range m.Steps(s.(S), in.(In), outputOf(out)) {
-				all = append(all, next)
-			}
-			return all
+		u.Steps = func(s, in, out any) []any {
+			return algo.Map(m.Steps(s.(S), in.(In), outputOf(out)), func(next S) any { return next })
 		}
 	}
 	if m.Equal != nil {
@@ -125,11 +122,7 @@ func (in In) Value() history.Value { return pack(in.Text, in.A, in.B, in.C) }
 
 // Value is the result as a history records it.
 func (out Out) Value() history.Value {
-	ok := 0
-	if out.OK {
-		ok = 1
-	}
-	return pack(out.Text, append([]int{ok, out.N}, out.All[:]...)...)
+	return pack(out.Text, append([]int{algo.OneIf(out.OK), out.N}, out.All[:]...)...)
 }
 
 // pack makes the array [text, numbers...], which is how a history records an In or an Out.

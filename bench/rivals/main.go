@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -70,9 +71,7 @@ func load(path, model string) (porcupine.Model, []porcupine.Operation, error) {
 	if err != nil {
 		return porcupine.Model{}, nil, err
 	}
-	if model == "" {
-		model = h.Header.Model
-	}
+	model = cmp.Or(model, h.Header.Model)
 	if m, ok := own.Named[model]; ok {
 		return ownModel(h, m)
 	}

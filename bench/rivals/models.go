@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"math"
@@ -9,6 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // kind is what an operation does.
@@ -61,8 +63,8 @@ const none = -1
 // translator numbers values; equal values get equal numbers.
 type translator struct {
 	model  string
-	number map[history.Value]int
-	keys   map[string]int
+	number map[history.Value]int32
+	keys   map[string]int32
 }
 
 func (t *translator) value(v history.Value) int {
@@ -72,12 +74,8 @@ func (t *translator) value(v history.Value) int {
 	if n, ok := v.Int64(); ok && (t.model == "counter" || t.model == "log") {
 		return int(n)
 	}
-	n, ok := t.number[v]
-	if !ok {
-		n = len(t.number)
-		t.number[v] = n
-	}
-	return n
+	n, _ := algo.Number(t.number, v)
+	return int(n)
 }
 
 // translate makes Porcupine's operations. An operation without an answer
@@ -98,7 +96,7 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 	if h.Header.Ties == history.TiesPrecede || raw.Clock().OutsideSkew() > 0 {
 		return m, nil, fmt.Errorf("%s: ties that precede and clock errors are not Porcupine's", h.Path)
 	}
-	t := &translator{model: model, number: map[history.Value]int{}, keys: map[string]int{}}
+	t := &translator{model: model, number: map[history.Value]int32{}, keys: map[string]int32{}}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		k, ok := names[op.F]
@@ -112,10 +110,7 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 		}
 		ops = append(ops, t.operation(h, i, k, !unknown))
 	}
-	initial := h.Header.Initial
-	if initial == history.Absent {
-		initial = history.Null
-	}
+	initial := cmp.Or(h.Header.Initial, history.Null)
 	if text, isText := initial.Str(); model == "kv-text" && (isText || initial == history.Null) {
 		return textModel(text), ops, nil
 	}
@@ -127,12 +122,8 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 
 func (t *translator) operation(h *history.Records, i int, k kind, known bool) porcupine.Operation {
 	op := &h.Ops[i]
-	in, out := input{kind: k}, output{known: known}
-	in.key = len(t.keys)
-	if n, ok := t.keys[op.Key]; ok {
-		in.key = n
-	}
-	t.keys[op.Key] = in.key
+	key, _ := algo.Number(t.keys, op.Key)
+	in, out := input{kind: k, key: int(key)}, output{known: known}
 	if t.model == "kv-text" { // an absent key is the empty text
 		in.text, _ = op.In.Str()
 		out.text, _ = op.Out.Str()
@@ -142,10 +133,7 @@ func (t *translator) operation(h *history.Records, i int, k kind, known bool) po
 	case cas:
 		pair, _ := op.In.Elems()
 		in.value, in.to = t.value(pair[0]), t.value(pair[1])
-		out.value = 1
-		if op.Out == history.False {
-			out.value = 0
-		}
+		out.value = algo.OneIf(op.Out != history.False)
 	case readAll:
 		elems, _ := op.Out.Elems()
 		for _, e := range elems {

@@ -19,12 +19,8 @@ func Peak() float64 { return memoryField("VmHWM:") }
 // memoryField reads a field of the process's status in MB; 0 where there is none.
 func memoryField(name string) float64 {
 	text, _ := os.ReadFile("/proc/self/status")
-	for line := range strings.Lines(string(text)) {
-		var kb float64
-		if rest, ok := strings.CutPrefix(line, name); ok {
-			fmt.Sscan(rest, &kb)
-			return kb / 1024
-		}
-	}
-	return 0
+	_, rest, _ := strings.Cut(string(text), "\n"+name)
+	var kb float64
+	fmt.Sscan(rest, &kb)
+	return kb / 1024
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"hash/maphash"
+	"slices"
 	"strconv"
 
 	"github.com/anishathalye/porcupine"
@@ -29,12 +30,7 @@ const (
 // balances is the whole state, in the form that is cheapest to copy, compare and hash.
 type balances [accounts]int16
 
-func initialBalances() (b balances) {
-	for account := range b {
-		b[account] = initialBalance
-	}
-	return b
-}
+func initialBalances() balances { return balances(slices.Repeat([]int16{initialBalance}, accounts)) }
 
 // apply changes b, and returns the result.
 func (b *balances) apply(r request) int {
