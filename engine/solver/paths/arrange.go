@@ -18,15 +18,12 @@ type arranger struct {
 	queues  []*queues
 	whole   []*group   // of clocks without groups
 	groups  []*group   // of clocks with groups
-	entries []entryRef // of groups: chain k's are entries[start[k]:start[k+1]]
-	start   []int32    // nil: there are none
+	entered algo.Lists // by chain: the indexes of the groups in which it has an entry; unset without groups
 	wait    []int32    // by chain: entries, operations in queues and explicit edges that hold it back
 	after   [][]int32  // by chain: chains that explicit edges put behind it
 	gone    []bool
 	ready   []int32
 }
-
-type entryRef struct{ group, entry int32 }
 
 // arrange returns all operations in an order, or operations that form a circle
 // of chains. Once it has returned an order, b is of no further use.
@@ -41,7 +38,7 @@ func (b *blocks) arrange() (line, circle []int32) {
 	for _, c := range b.register.hard.clocks {
 		if q := newQueues(c, b.register.rank, b.chain); q != nil {
 			a.queues = append(a.queues, q)
-			a.enter(q)
+			a.addWaitsBehind(q, b.members, 1)
 		} else if c.Within == nil {
 			a.addWhole(c)
 		} else {
@@ -64,29 +61,25 @@ func (b *blocks) concatenate(chains []int32) []int32 {
 	return line
 }
 
-// index lists the entries of each chain.
+// index counts the entries of each chain, and lists their groups.
 func (a *arranger) index() {
 	if a.groups == nil {
 		return
 	}
-	a.start = make([]int32, len(a.from))
+	entered := algo.NewBuilder(len(a.wait))
 	for _, g := range a.groups {
 		for _, c := range g.chain {
 			a.wait[c]++
-			a.start[c+1]++
+			entered.Count(c)
 		}
 	}
-	for k := 1; k < len(a.start); k++ {
-		a.start[k] += a.start[k-1]
-	}
-	a.entries = make([]entryRef, a.start[len(a.start)-1])
-	at := slices.Clone(a.start)
-	for k, g := range a.groups {
-		for e, c := range g.chain {
-			a.entries[at[c]] = entryRef{int32(k), int32(e)}
-			at[c]++
+	entered.Allocate()
+	for i, g := range a.groups {
+		for _, c := range g.chain {
+			entered.Add(c, int32(i))
 		}
 	}
+	a.entered = entered.Lists()
 }
 
 // explicit counts the explicit edges from chain to chain.
@@ -107,13 +100,10 @@ func (a *arranger) explicit() {
 }
 
 func (a *arranger) run() (line, circle []int32) {
-	for _, g := range a.whole {
+	for _, g := range slices.Concat(a.whole, a.groups) {
 		a.advance(g)
 	}
-	for _, g := range a.groups {
-		a.advance(g)
-	}
-	if a.blocks.start && a.wait[0] > 0 { // nothing comes before the initial value
+	if a.start && a.wait[0] > 0 { // nothing comes before the initial value
 		before, first := a.holding(0)
 		a.assertHoldsBack(before, first, 0)
 		return nil, []int32{before, first}
@@ -138,25 +128,26 @@ func (a *arranger) run() (line, circle []int32) {
 func (a *arranger) remove(k int32) {
 	a.gone[k] = true
 	for _, q := range a.queues {
-		a.leave(q, k)
+		a.addWaitsBehind(q, a.members[a.from[k]:a.from[k+1]], -1)
 	}
 	for _, g := range a.whole {
 		a.advance(g)
 	}
-	if a.start != nil {
-		for _, e := range a.entries[a.start[k]:a.start[k+1]] {
-			a.advance(a.groups[e.group])
+	if a.groups != nil {
+		for _, i := range a.entered.Of(k) {
+			a.advance(a.groups[i])
 		}
 	}
 	if a.after != nil {
 		for _, other := range a.after[k] {
-			a.release(other)
+			a.addWait(other, -1)
 		}
 	}
 }
 
-func (a *arranger) release(k int32) {
-	if a.wait[k]--; a.wait[k] == 0 {
+// addWait changes the number of things that hold chain k back. With none left, it is ready.
+func (a *arranger) addWait(k, change int32) {
+	if a.wait[k] += change; a.wait[k] == 0 {
 		a.ready = append(a.ready, k)
 	}
 }
@@ -198,10 +189,11 @@ func (a *arranger) holding(k int32) (from, to int32) {
 			return a.before(g, k)
 		}
 	}
-	if a.start != nil {
-		for _, r := range a.entries[a.start[k]:a.start[k+1]] {
-			if g := a.groups[r.group]; !g.open[r.entry] {
-				return a.before(g, r.entry)
+	if a.groups != nil {
+		for _, i := range a.entered.Of(k) {
+			g := a.groups[i]
+			if entry, _ := slices.BinarySearch(g.chain, k); !g.open[entry] {
+				return a.before(g, int32(entry))
 			}
 		}
 	}

@@ -112,7 +112,7 @@ func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initia
 	w := newGaps(line, c, key, write, initial)
 	byIn := algo.Identity(len(a.ops))
 	algo.Sort32StableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
-	gaps := make([]int, len(a.ops))
+	ops, at := make([]int32, 0, len(a.ops)), make([]int32, 0, len(a.ops))
 	var open algo.Heap // by out: the gaps of those put back that may precede what comes
 	behind := 0        // the last gap of those that do
 	for _, i := range byIn {
@@ -124,20 +124,22 @@ func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initia
 		if !ok || gap > w.to(c.Out[x]) {
 			return nil, misplaced
 		}
-		gaps[i] = gap
+		ops, at = append(ops, x), append(at, int32(gap))
 		open.Push(c.Out[x], int32(gap))
 	}
-	algo.Sort32StableFunc(byIn, func(i, j int32) int { return cmp.Compare(gaps[i], gaps[j]) })
-	for p := 0; p <= len(line); p++ {
-		for len(byIn) > 0 && gaps[byIn[0]] == p {
-			whole = append(whole, a.ops[byIn[0]])
-			byIn = byIn[1:]
-		}
-		if p < len(line) {
-			whole = append(whole, line[p])
-		}
+	return insertAt(line, ops, at), ""
+}
+
+// insertAt returns line with each ops[i] before line[at[i]], or at the end if that is len(line). Those that go into the
+// same gap keep their order.
+func insertAt(line, ops, at []int32) (whole []int32) {
+	done := int32(0) // so much of line is in whole
+	for _, i := range ordered(at, int32(len(line))) {
+		whole = append(whole, line[done:at[i]]...)
+		whole = append(whole, ops[i])
+		done = at[i]
 	}
-	return whole, ""
+	return append(whole, line[done:]...)
 }
 
 // gaps are the places between the operations of a line; gap p is before
@@ -145,7 +147,8 @@ func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initia
 type gaps struct {
 	line       []int32
 	outs, ins  []int64
-	last, next []int           // by place in outs: the greatest position so far; by place in ins: the least from there on
+	behindOuts []int           // by k: the first gap behind the operations of outs[:k]
+	beforeIns  []int           // by k: the last gap before those of ins[k:]
 	runs       map[int32][]run // by key
 	initial    func(key int32) int32
 }
@@ -158,34 +161,26 @@ type run struct {
 
 func newGaps(line []int32, c *order.Clock, key, write []int32, initial func(key int32) int32) *gaps {
 	w := &gaps{line: line, runs: map[int32][]run{}, initial: initial}
-	places := make([]int, len(line))
-	for p := range places {
-		places[p] = p
-	}
-	w.bounds(c, places)
+	w.bounds(c, algo.Identity(len(line)))
 	w.hold(key, write)
 	return w
 }
 
 // bounds sorts the operations at some places of the line by the clock.
-func (w *gaps) bounds(c *order.Clock, places []int) {
+func (w *gaps) bounds(c *order.Clock, places []int32) {
 	n, line := len(places), w.line
-	w.outs, w.ins, w.last, w.next = make([]int64, n), make([]int64, n), make([]int, n), make([]int, n)
+	w.outs, w.ins, w.behindOuts, w.beforeIns = make([]int64, n), make([]int64, n), make([]int, n+1), make([]int, n+1)
 	byOut, byIn := slices.Clone(places), slices.Clone(places)
-	algo.SortFunc(byOut, func(i, j int) int { return cmp.Compare(c.Out[line[i]], c.Out[line[j]]) })
-	algo.SortFunc(byIn, func(i, j int) int { return cmp.Compare(c.In[line[i]], c.In[line[j]]) })
-	for i, p := range byOut {
-		w.outs[i], w.last[i] = c.Out[line[p]], p
-		if i > 0 {
-			w.last[i] = max(w.last[i], w.last[i-1])
-		}
+	algo.Sort32Func(byOut, func(i, j int32) int { return cmp.Compare(c.Out[line[i]], c.Out[line[j]]) })
+	algo.Sort32Func(byIn, func(i, j int32) int { return cmp.Compare(c.In[line[i]], c.In[line[j]]) })
+	for k, p := range byOut {
+		w.outs[k] = c.Out[line[p]]
+		w.behindOuts[k+1] = max(w.behindOuts[k], int(p)+1)
 	}
-	for i := n - 1; i >= 0; i-- {
-		p := byIn[i]
-		w.ins[i], w.next[i] = c.In[line[p]], p
-		if i+1 < n {
-			w.next[i] = min(w.next[i], w.next[i+1])
-		}
+	w.beforeIns[n] = len(line)
+	for k, p := range slices.Backward(byIn) {
+		w.ins[k] = c.In[line[p]]
+		w.beforeIns[k] = min(w.beforeIns[k+1], int(p))
 	}
 }
 
@@ -204,20 +199,14 @@ func (w *gaps) hold(key, write []int32) {
 
 // from is the first gap behind all that precede an operation with this in.
 func (w *gaps) from(in int64) int {
-	k := sort.Search(len(w.outs), func(i int) bool { return w.outs[i] >= in })
-	if k == 0 {
-		return 0
-	}
-	return w.last[k-1] + 1
+	k, _ := slices.BinarySearch(w.outs, in)
+	return w.behindOuts[k]
 }
 
 // to is the last gap before all that come after one with this out.
 func (w *gaps) to(out int64) int {
 	k := sort.Search(len(w.ins), func(i int) bool { return w.ins[i] > out })
-	if k == len(w.ins) {
-		return len(w.line)
-	}
-	return w.next[k]
+	return w.beforeIns[k]
 }
 
 // first is the first gap from a place on in which the key holds something else

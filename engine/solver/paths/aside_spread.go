@@ -48,42 +48,27 @@ func (a *aside) spreadOn(
 	s := newSpread(a, line, h)
 	w := &gaps{line: line, runs: map[int32][]run{}, initial: initial}
 	w.hold(key, write)
-	type put struct {
-		gap    int
-		before int32 // a write that comes just before it, -1: none
-		op     int32
-	}
-	puts, now := make([]put, 0, len(a.ops)), map[int]int32{} // by gap: what a write has left there
-	for _, i := range s.inOrder() {
+	ops, at := make([]int32, 0, len(a.ops)), make([]int32, 0, len(a.ops))
+	now := map[int]int32{} // by gap: what a write has left there
+	for done, i := range s.inOrder() {
 		x := a.ops[i]
 		from, to := s.from(x), s.to(x)
 		gap, ok := w.first(key[x], from, a.avoid[i])
 		if v, brought := now[from]; brought && v != a.avoid[i] {
 			gap, ok = from, true
 		}
-		p := put{gap, -1, x}
 		if !ok || gap > to {
-			if p.gap, p.before = s.spare(x, from, to, key, write, a.avoid[i]); p.before < 0 {
-				return nil, s.move(x, from, to, key, write, a.avoid[i]), len(puts)
+			var spare int32
+			if gap, spare = s.spare(x, from, to, key, write, a.avoid[i]); spare < 0 {
+				return nil, s.move(x, from, to, key, write, a.avoid[i]), done
 			}
-			now[p.gap] = write[p.before]
+			now[gap] = write[spare]
+			ops, at = append(ops, spare), append(at, int32(gap))
 		}
-		s.put(x, p.gap)
-		puts = append(puts, p)
+		s.put(x, gap)
+		ops, at = append(ops, x), append(at, int32(gap))
 	}
-	algo.SortStableFunc(puts, func(p, q put) int { return cmp.Compare(p.gap, q.gap) })
-	for p := 0; p <= len(line); p++ {
-		for len(puts) > 0 && puts[0].gap == p {
-			if puts[0].before >= 0 {
-				whole = append(whole, puts[0].before)
-			}
-			whole = append(whole, puts[0].op)
-			puts = puts[1:]
-		}
-		if p < len(line) {
-			whole = append(whole, line[p])
-		}
-	}
+	whole = insertAt(line, ops, at)
 	if !h.obeyed(whole) || !a.kept(whole, key, write, initial) {
 		return nil, nil, 0
 	}
@@ -159,10 +144,10 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 
 // span sorts the operations of a clock into its groups.
 func (s *spreading) span(c *order.Clock) []*spanned {
-	at := make([][]int, groupsOf(c)) // places in the line
+	at := make([][]int32, groupsOf(c)) // places in the line
 	for p, y := range s.line {
 		if g := c.GroupOf(y); g >= 0 {
-			at[g] = append(at[g], p)
+			at[g] = append(at[g], int32(p))
 		}
 	}
 	list := make([]*spanned, len(at))

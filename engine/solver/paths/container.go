@@ -69,7 +69,7 @@ func (c *container) decideUnique(p *Problem) Answer {
 		switch {
 		case bad == nil:
 			if whole := b.fill(line); whole != nil {
-				return accept(b.translate(whole))
+				return accept(whole) // b numbers operations as the View does
 			}
 			if b.by == nil {
 				b.share(line)
@@ -233,12 +233,4 @@ func (f *field) unpack(line []int32, b block) []int32 {
 	line = append(line, f.bag.add[b.item])
 	line = append(line, f.bag.peeksOf(b.item)...)
 	return append(line, f.bag.exit(b.item))
-}
-
-// translate leads back to positions in the View.
-func (b *bag) translate(line []int32) []int32 {
-	for k, x := range line {
-		line[k] = b.ops[x]
-	}
-	return line
 }

@@ -1,8 +1,6 @@
 package paths
 
 import (
-	"slices"
-
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
@@ -11,7 +9,7 @@ import (
 type group struct {
 	clock     *order.Clock
 	number    int32   // of the group on the clock; -1: the clock has none
-	chain     []int32 // by entry; nil: entry k is that of chain k
+	chain     []int32 // by entry, ascending; nil: entry k is that of chain k
 	out, in   []int64 // by entry: the least Out, the greatest In
 	byOut     []int32 // entries by out
 	byIn      []int32 // entries by in
@@ -42,7 +40,7 @@ func (a *arranger) addWhole(c *order.Clock) {
 
 // addGroups makes the entries of a clock, group by group.
 func (a *arranger) addGroups(c *order.Clock) {
-	number, made := filled(int(slices.Max(c.Within))+1, -1), []*group(nil)
+	number, made := filled(groupsOf(c), -1), []*group(nil)
 	for k := range int32(len(a.from) - 1) {
 		for _, x := range a.members[a.from[k]:a.from[k+1]] {
 			w := c.Within[x]
@@ -123,7 +121,7 @@ func (g *group) second(gone []bool) int32 {
 func (a *arranger) openEntry(g *group, e int32) {
 	if !g.open[e] {
 		g.open[e] = true
-		a.release(g.of(e))
+		a.addWait(g.of(e), -1)
 	}
 }
 

@@ -127,10 +127,7 @@ func (g *grown) grow() (a Answer, done bool) {
 	if g.weary() {
 		return cannotTell("the strings that were read could have been built in too many ways"), true
 	}
-	unread := int32(0)
-	for _, v := range slices.Concat(g.write, g.demand) {
-		unread = max(unread, v+1)
-	}
+	unread := max(0, slices.Max(g.write)+1, slices.Max(g.demand)+1) // the first value that nobody names
 	for _, x := range g.appends {
 		if g.write[x] < 0 {
 			g.write[x] = unread
@@ -147,7 +144,7 @@ func (g *grown) pieces() (reason string) {
 		piece, ok := g.ap.Piece(x)
 		switch {
 		case !ok:
-			return "the value that an update writes is unknown"
+			return reasonUnknownWrite
 		case piece == "":
 			return "an append adds nothing"
 		}
@@ -241,10 +238,7 @@ func (g *grown) appended(x int32, text string, w wanted) {
 // it found was held, nobody knows.
 func (g *grown) guess(value int32, appends int) bool {
 	others := g.left[value]
-	ways := len(others) + appends
-	if value == g.initial {
-		ways++
-	}
+	ways := len(others) + appends + algo.OneIf(value == g.initial)
 	return ways > 1 && slices.ContainsFunc(others, func(y int32) bool { return g.v.Info[y] && g.demand[y] >= 0 })
 }
 
@@ -264,9 +258,7 @@ func (g *grown) twice(text string, all []int32) bool {
 			values = g.empty
 		}
 		for _, v := range values {
-			if ways += len(g.left[v]); v == g.initial {
-				ways++
-			}
+			ways += len(g.left[v]) + algo.OneIf(v == g.initial)
 		}
 		switch all = g.inTime(g.last(text), text, ways > 0); {
 		case ways > 1 || ways == 1 && len(all) > 0:

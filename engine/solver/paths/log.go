@@ -142,13 +142,10 @@ func (l *entries) saw(op, value int32, at int64) {
 
 // bounds sorts what was seen by position.
 func (l *logged) bounds() {
-	l.release, l.due = filled(l.adds+1, -1), filled(l.adds+1, -1)
 	if l.own(); l.bad != nil {
 		return
 	}
-	for at, x := range l.owner {
-		l.due[at] = l.sooner(l.due[at], x)
-	}
+	l.release, l.due = filled(l.adds+1, -1), slices.Clone(l.owner)
 	for _, v := range l.views {
 		if v.least > int64(l.adds) {
 			l.refute(fmt.Sprintf("it saw %d entries, but there are only %d appends", v.least, l.adds), v.op)
@@ -292,7 +289,7 @@ func (w *waiting) next(slot int32) int32 {
 
 // line puts each observation after as many appends as its bounds and its slot
 // ask for.
-func (l *logged) line() (line []int32) {
+func (l *logged) line() []int32 {
 	slot, after := make([]int32, len(l.views)), make([]int32, len(l.views))
 	for k, v := range l.views {
 		slot[k] = l.slots.in[v.op]
@@ -304,12 +301,6 @@ func (l *logged) line() (line []int32) {
 	}
 	bySlot := ordered(slot, l.end)
 	places := algo.Map(bySlot, func(v int32) int32 { return after[v] })
-	next := 0
-	for _, k := range ordered(places, int32(len(l.order))) {
-		for ; next < int(places[k]); next++ {
-			line = append(line, l.order[next])
-		}
-		line = append(line, l.views[bySlot[k]].op)
-	}
-	return l.weave(append(line, l.order[next:]...), nil)
+	ops := algo.Map(bySlot, func(v int32) int32 { return l.views[v].op })
+	return l.weave(insertAt(l.order, ops, places), nil)
 }

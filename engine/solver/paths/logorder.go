@@ -188,27 +188,17 @@ func (l *orderedLog) line() []int32 {
 	for k, x := range l.order {
 		slot[x] = int64(k)
 	}
-	_, grows := l.bounds()
-	least := make([]int64, len(l.info))
-	for _, v := range l.views {
-		least[v.op] = v.least
-	}
+	own, grows := l.bounds()
 	at, _ := l.p.Graph().Lengths(func(x int32) (int64, int64) {
 		if grows(x) {
 			return slot[x], slot[x]
 		}
-		return least[x], math.MaxInt64 / 2
+		least, _ := own(x)
+		return least, math.MaxInt64 / 2
 	}, grows, l.seen)
 	whole, _ := l.p.Graph().Linear()
 	line := slices.DeleteFunc(whole, grows)
 	algo.Sort32StableFunc(line, func(a, b int32) int { return cmp.Compare(at.Least[a], at.Least[b]) })
-	var woven []int32
-	next := 0
-	for k, x := range l.order {
-		for ; next < len(line) && at.Least[line[next]] <= int64(k); next++ {
-			woven = append(woven, line[next])
-		}
-		woven = append(woven, x)
-	}
-	return append(woven, line[next:]...)
+	places := algo.Map(line, func(x int32) int32 { return int32(min(at.Least[x], int64(len(l.order)))) })
+	return insertAt(l.order, line, places)
 }

@@ -75,7 +75,6 @@ type membership struct {
 	in, out []int64
 	info    []bool
 	kind    []spec.MemberKind
-	member  []int32
 	start   []bool
 	ops     algo.Lists // by member, each by in
 
@@ -93,7 +92,7 @@ type membership struct {
 
 func newMembership(p *Problem) *membership {
 	n, a := p.Rules.View.N, p.members
-	m := &membership{budget: p.Budget, info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
+	m := &membership{budget: p.Budget, info: p.Rules.View.Info, kind: a.Kind, start: a.Start,
 		slot: make([]int64, n), placed: make([]bool, n), line: make([]int32, 0, n)}
 	m.in, m.out, _ = p.Intervals()
 	sorted := algo.Identity(n)
@@ -102,7 +101,7 @@ func newMembership(p *Problem) *membership {
 		if !m.counts(x) {
 			return -1
 		}
-		return m.member[x]
+		return a.Member[x]
 	})
 	return m
 }

@@ -138,9 +138,8 @@ func (m *holdings) owner(ops []int32) (a Answer, done bool) {
 // put makes a block of operations.
 func (m *holdings) put(ops []int32) {
 	for i, x := range ops {
-		m.chain[x], m.place[x] = int32(len(m.from)-1), int32(i)
+		m.blocks.put(x, int32(i))
 	}
-	m.members = append(m.members, ops...)
 	m.from = append(m.from, int32(len(m.members)))
 }
 

@@ -27,16 +27,16 @@ type Problem struct {
 	Budget       budget.Budget
 	Capabilities *spec.Capabilities // of the Machine; if nil, they are looked up when needed
 
-	timed    int8 // 1: in and out are known, -1: there are none
-	in, out  []int64
-	lined    bool // line is known; nil: there is none
-	line     []int32
-	thinned  int8 // 1: thin is known, -1: there is none
-	thin     []order.Source
-	accesses *spec.Accesses
-	locks    *spec.Locks
-	members  *spec.Memberships
-	tallies  *spec.Tallies
+	askedIntervals, timed  bool // timed: there are in and out
+	in, out                []int64
+	lined                  bool // line is known; nil: there is none
+	line                   []int32
+	askedSparse, hasSparse bool // hasSparse: there is thin
+	thin                   []order.Source
+	accesses               *spec.Accesses
+	locks                  *spec.Locks
+	members                *spec.Memberships
+	tallies                *spec.Tallies
 
 	looseAccesses *spec.Accesses // by spec.ElementsOf
 }
@@ -73,13 +73,11 @@ var (
 // takes effect at some instant from its in to its out, ends included, and operations at one instant in any order.
 // Comments call these numbers the call and the return, though they need not be times.
 func (p *Problem) Intervals() (in, out []int64, ok bool) {
-	if p.timed == 0 {
-		p.timed = -1
-		if p.in, p.out, ok = order.Intervals(p.Rules); ok {
-			p.timed = 1
-		}
+	if !p.askedIntervals {
+		p.in, p.out, p.timed = order.Intervals(p.Rules)
+		p.askedIntervals = true
 	}
-	return p.in, p.out, p.timed > 0
+	return p.in, p.out, p.timed
 }
 
 // Line is order.Line of the Rules, asked once.
@@ -101,13 +99,11 @@ func (p *Problem) graph() *order.Graph {
 // sparse is hard order as clocks and explicit edges, made by order.Graph.Sparse
 // where it has other forms; asked once.
 func (p *Problem) sparse() (hard []order.Source, ok bool) {
-	if p.thinned == 0 {
-		p.thinned = -1
-		if p.thin, ok = p.thinSources(); ok {
-			p.thinned = 1
-		}
+	if !p.askedSparse {
+		p.askedSparse = true
+		p.thin, p.hasSparse = p.thinSources()
 	}
-	return p.thin, p.thinned > 0
+	return p.thin, p.hasSparse
 }
 
 func (p *Problem) thinSources() (hard []order.Source, ok bool) {

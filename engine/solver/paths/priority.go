@@ -18,9 +18,8 @@ func solvePriority(f *field) (line []int32, bad *conflict) {
 	p := &prioritized{field: f, after: algo.Identity(int(f.end + 2)), before: algo.Identity(int(f.end + 2))}
 	at := make([]int32, len(f.bag.peeks)) // the slot of each peek
 	stays := make([]stay, len(f.span))
-	for k := len(byRank) - 1; k >= 0; k-- {
+	for _, i := range slices.Backward(byRank) {
 		f.bag.budget.Check()
-		i := byRank[k]
 		s := f.span[i]
 		pivot := min(s.lo, s.hi)
 		out := p.place(s.hi, s.takeOut, pivot)
@@ -116,8 +115,8 @@ func (p *prioritized) line(byRank []int32, stays []stay, at []int32) []int32 {
 			put(p.bag.exit(i), s.out, ph)
 		}
 	}
-	for k := len(byRank) - 1; k >= 0; k-- {
-		item(byRank[k], true)
+	for _, i := range slices.Backward(byRank) {
+		item(i, true)
 	}
 	for _, i := range byRank {
 		item(i, false)

@@ -45,32 +45,15 @@ func newQueues(c *order.Clock, line, chain []int32) *queues {
 // holds reports whether x holds back what comes behind it.
 func (q *queues) holds(x int32) bool { return q.clock.Out[x] != order.OutNever }
 
-// enter counts for each chain the operations that wait for one of another chain.
-func (a *arranger) enter(q *queues) {
-	for x := range int32(len(q.next)) {
+// addWaitsBehind calls addWait for each operation of another chain that waits for one of ops.
+func (a *arranger) addWaitsBehind(q *queues, ops []int32, change int32) {
+	for _, x := range ops {
 		if q.next[x] < 0 || !q.holds(x) {
 			continue
 		}
 		for y := q.next[x]; y >= 0; y = q.next[y] {
-			if a.chain[y] != a.chain[x] {
-				a.wait[a.chain[y]]++
-			}
-			if q.holds(y) {
-				break
-			}
-		}
-	}
-}
-
-// leave opens what only waited for the operations of chain k.
-func (a *arranger) leave(q *queues, k int32) {
-	for _, x := range a.members[a.from[k]:a.from[k+1]] {
-		if q.next[x] < 0 || !q.holds(x) {
-			continue
-		}
-		for y := q.next[x]; y >= 0; y = q.next[y] {
-			if c := a.chain[y]; c != k {
-				a.release(c)
+			if c := a.chain[y]; c != a.chain[x] {
+				a.addWait(c, change)
 			}
 			if q.holds(y) {
 				break

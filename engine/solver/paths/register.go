@@ -27,11 +27,8 @@ import (
 var Register = &Path{"register", registerApplies, decideRegister}
 
 func registerApplies(p *Problem) (ok bool, reason string) {
-	if !p.registerLike() {
+	if !p.registerLike() || p.several() { // several keys are for ManyKeys
 		return false, ""
-	}
-	if p.several() {
-		return false, "" // they are for ManyKeys
 	}
 	_, reason = p.hard()
 	return reason == "", reason

@@ -86,21 +86,18 @@ func (w *writers) over(x int32) int32 {
 // whatever the order says: a contradiction is found later, with its reason.
 func (w *writers) of(x int32) (from int32, many bool) {
 	all := w.written(w.demand[x])
-	n := len(all)
-	if w.initial == w.demand[x] {
-		n++
-	}
+	starts := w.initial == w.demand[x]
 	switch {
-	case n == 0:
-		return fromNobody, false
-	case n == 1 && len(all) == 0:
+	case len(all) == 0 && starts:
 		return fromStart, false
-	case n == 1:
+	case len(all) == 0:
+		return fromNobody, false
+	case len(all) == 1 && !starts:
 		return all[0], false
 	}
 	from = fromNobody
 	over := w.over(x)
-	if w.initial == w.demand[x] && over < 0 {
+	if starts && over < 0 {
 		from = fromStart
 	}
 	for _, y := range w.near(x, over) {

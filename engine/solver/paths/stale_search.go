@@ -126,13 +126,8 @@ func (f *staleSearch) enter() {
 	f.frames = append(f.frames, fr)
 }
 
-// due is the least due that is left.
-func (f *staleSearch) due() int64 {
-	if x := f.left.First(); x != f.left.End {
-		return f.writes[x].due
-	}
-	return math.MaxInt64
-}
+// due is the least due that is left. Some write must be left.
+func (f *staleSearch) due() int64 { return f.writes[f.left.First()].due }
 
 // candidates adds what may come next, by due (rule 1). A hold that nothing left
 // is due before counts as none.
@@ -155,7 +150,7 @@ func (f *staleSearch) candidates(due int64) {
 			if hold >= least {
 				continue
 			}
-			least = min(least, hold)
+			least = hold
 		}
 		kept = append(kept, x)
 	}

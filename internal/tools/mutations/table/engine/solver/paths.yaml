@@ -15,7 +15,7 @@
 
 - rule: Nothing comes before the initial value.
   file: arrange.go
-  old: 'if a.blocks.start && a.wait[0] > 0 {'
+  old: 'if a.start && a.wait[0] > 0 {'
   new: 'if false {'
   test: TestRegisterPathEqualsSearch
   args: [-fuzz.n=20000]
@@ -373,8 +373,8 @@
 
 - rule: Appends whose positions were seen keep real time.
   file: log.go
-  old: 'l.due[at] = l.sooner(l.due[at], x)'
-  new: 'l.due[at] = l.sooner(l.due[at], min(x, -1))'
+  old: 'slices.Clone(l.owner)'
+  new: 'filled(len(l.owner), -1)'
   test: TestPathsEqualSearch
 
 - rule: Entries of a log at one slot come in any order.
@@ -700,8 +700,8 @@
 
 - rule: At one slot greater elements leave first.
   file: priority.go
-  old: "\t\titem(byRank[k], true)\n"
-  new: "\t\titem(byRank[len(byRank)-1-k], true)\n"
+  old: "slices.Backward(byRank) {\n\t\titem(i, true)\n"
+  new: "byRank {\n\t\titem(i, true)\n"
   test: TestPathsEqualSearch
 
 - rule: At one slot greater elements come last.
@@ -767,8 +767,8 @@
   args: [-fuzz.n=20000]
 
 - rule: In a session an operation waits for the one ahead of it.
-  file: queues.go
-  old: "\t\t\t\ta.wait[a.chain[y]]++\n"
+  file: arrange.go
+  old: "\t\t\ta.addWaitsBehind(q, b.members, 1)\n"
   new: ''
   test: TestRegisterPathEqualsSearch
   args: [-fuzz.n=20000]
