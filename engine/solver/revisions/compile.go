@@ -288,10 +288,7 @@ func (c *compiler) expiryCases(w opCase, expired int64, x int32) (cases []opCase
 		}
 		return []opCase{w}
 	}
-	var deletes []write
-	for _, k := range c.owned[expired] {
-		deletes = append(deletes, write{key: k, owner: expired})
-	}
+	deletes := algo.Map(c.owned[expired], func(k int32) write { return write{key: k, owner: expired} })
 	w.writes = append(deletes, w.writes...)
 	for _, k := range c.owned[expired] {
 		withKey := w

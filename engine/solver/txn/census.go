@@ -85,7 +85,7 @@ func (c *Census) collect(p Problem) {
 	}
 	final := c.peelUpward(limited, h, first)
 	c.Reason = final.reason
-	if p.Budget.States <= 0 && final.ranOut == budget.States {
+	if p.Budget.States <= 0 && final.reason == budget.Reason(budget.States) {
 		c.Reason = fmt.Sprintf("a search needed more than %d states; raise --max-states to allow that",
 			limited.Budget.States)
 	}
@@ -110,10 +110,7 @@ func (p Problem) recheck() (*History, outcome) {
 	h := newHistory(p.Uses, p.Strength, p.Budget)
 	b := &workMeter{budget: p.Budget}
 	o := p.decideWithDeletes(h, b)
-	if o.kind == spec.Unknown && o.reason == "" {
-		o.ranOut = p.Budget.Why(b.states())
-		o.reason = budget.Reason(o.ranOut)
-	}
+	o.reason = p.whyUnknown(o, b.states())
 	return h, o
 }
 

@@ -116,21 +116,20 @@ func newCounters(uses *spec.CellUses, allBlind bool) counters {
 // usesIn sums up the steps of one transaction on each counter. It marks a counter as unsupported if
 // a step makes it so.
 func (cs counters) usesIn(steps []spec.CellUse) (list []counterUse) {
-	at := map[int32]int{}
+	at := map[int32]int32{}
 	for _, s := range steps {
 		if !cs.has(s.Cell) {
 			continue
 		}
-		if _, ok := at[s.Cell]; !ok {
-			at[s.Cell] = len(list)
+		i, isNew := algo.Number(at, s.Cell)
+		if isNew {
 			list = append(list, counterUse{cell: s.Cell})
 		}
+		t := &list[i]
 		switch n, ok := boundedInt(s.Value); {
 		case ok && s.Kind == spec.CellRead:
-			t := &list[at[s.Cell]]
 			t.found = append(t.found, n-t.added)
 		case ok && s.Kind == spec.CellAdd:
-			t := &list[at[s.Cell]]
 			t.added += n
 			t.writes = true
 		default:

@@ -47,10 +47,6 @@ type outcome struct {
 	commitOrder []int32
 	// reason says why the kind is unknown. It is "" if the budget ran out.
 	reason string
-	// hasRepeats says that the kind is unknown because a list or set gets an element twice.
-	hasRepeats bool
-	// ranOut names the limit of the budget that left the kind unknown. Only Problem.recheck sets it.
-	ranOut string
 	// placed is how many transactions the best order explained, if the kind is unknown.
 	placed int
 	// suspects is set for a violation without flaws. It finds up to most violations, and returns
@@ -126,7 +122,7 @@ func (p Problem) Decide(explain bool) (part spec.Part) {
 		// Proof.Transactions promises the verifier that the listed transactions are a violation by
 		// themselves.
 		part.Proof.Transactions = part.Proof.Transactions && !o.byCases
-	case o.hasRepeats:
+	case o.reason == repeatedElements:
 		// The history may pass without the pending transactions that add an element again.
 		return p.decideWithoutRetried(part)
 	case part.Kind == spec.Consistent && p.OnFracture != nil:
@@ -218,11 +214,7 @@ func (h *History) decide(r *order.Rules, startOrder []int32, b *workMeter) (o ou
 		}
 	}
 	if o.kind == spec.Consistent && h.Partial {
-		return outcome{
-			kind:       spec.Unknown,
-			reason:     cmp.Or(h.partialReason, repeatedElements),
-			hasRepeats: h.partialReason == "",
-		}
+		return outcome{kind: spec.Unknown, reason: cmp.Or(h.partialReason, repeatedElements)}
 	}
 	return o
 }

@@ -9,6 +9,7 @@ package txn
 
 import (
 	"math"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -29,12 +30,7 @@ type appendOrder struct {
 }
 
 func newAppendOrder(c *Cell) *appendOrder {
-	a := &appendOrder{writes: append(make([]*Access, 0, len(c.Writes)), c.Versions...)}
-	for _, w := range c.Writes {
-		if w.Version == Unplaced {
-			a.writes = append(a.writes, w)
-		}
-	}
+	a := &appendOrder{writes: slices.Concat(c.Versions, c.layerAfter(int32(len(c.Versions))))}
 	n := len(a.writes)
 	a.lastSeen = make([]int32, n+1)
 	a.firstMissed = make([]int32, n+1)

@@ -320,7 +320,12 @@ func (p *parallelSearch) reasons(r *Access) (pairs [][2]int32, guesses []*Access
 // of the reasons for the failure of r is false.
 func (p *parallelSearch) repair(r *Access) (conflict *clause) {
 	if p.source(r) == severalSources {
-		return p.findSource(r)
+		// r has no source before it. The first step for a read only makes the literals for its sources.
+		if p.choices[r] == nil {
+			return p.addSourceChoices(r)
+		}
+		p.decideNearestSource(r)
+		return nil
 	}
 	pairs, guesses, txns := p.reasons(r)
 	c := &clause{txns: txns}
@@ -341,24 +346,5 @@ func (p *parallelSearch) repair(r *Access) (conflict *clause) {
 		// The literal says that the two writers swap.
 		p.addBefore(c, pair[1], pair[0])
 	}
-	// If only one literal is not false, addClause makes it true and puts it first. Otherwise one must be chosen.
-	conflict = p.addClause(c)
-	if conflict == nil && !p.isTrue[c.literals[0]] {
-		p.decideOneLiteral(c)
-	}
-	return conflict
-}
-
-// findSource is for a read r that has no source before it. Of the sources that are not ruled out, it chooses the
-// nearest to r in the current order, which moves that source before r. The first call for a read only makes the
-// literals for its sources.
-func (p *parallelSearch) findSource(r *Access) (conflict *clause) {
-	if p.choices[r] == nil {
-		return p.addSourceChoices(r)
-	}
-	open := slices.DeleteFunc(slices.Clone(p.choices[r]), func(c choice) bool { return p.isFalse(c.chosen) })
-	p.decide(slices.MinFunc(open, func(a, b choice) int {
-		return int(p.distance(r, a.source) - p.distance(r, b.source))
-	}).chosen)
-	return nil
+	return p.addAndSatisfy(c)
 }

@@ -69,17 +69,25 @@ func (s *orderSearch) repair(r *Access) (conflict *clause) {
 	// r is ambiguous. If a source is chosen, rule 2 applies to it. Otherwise the nearest one is
 	// chosen now.
 	turn.AfterScan(&s.budget, len(s.choices[r]))
-	var best *choice
-	for i, c := range s.choices[r] {
+	for _, c := range s.choices[r] {
 		if s.isTrue[c.chosen] {
 			return s.moveWriteAside(r, c.source, c.chosen.not())
 		}
+	}
+	s.decideNearestSource(r)
+	return nil
+}
+
+// decideNearestSource makes a decision: of the sources of r that are not ruled out, it takes the nearest to r in the
+// current order. That moves the source before r.
+func (s *orderSearch) decideNearestSource(r *Access) {
+	var best *choice
+	for i, c := range s.choices[r] {
 		if !s.isFalse(c.chosen) && (best == nil || s.distance(r, c.source) < s.distance(r, best.source)) {
 			best = &s.choices[r][i]
 		}
 	}
 	s.decide(best.chosen)
-	return nil
 }
 
 // distance estimates how unlikely it is that r read from source: it is their distance in the
@@ -197,7 +205,12 @@ func (s *orderSearch) reorderAppends(r *Access) (conflict *clause) {
 			s.addBefore(c, w.Txn, end)
 		}
 	}
-	// If only one literal is not false, addClause makes it true and puts it first.
+	return s.addAndSatisfy(c)
+}
+
+// addAndSatisfy adds the clause c and makes one of its literals true. It returns c if all are false.
+func (s *orderSearch) addAndSatisfy(c *clause) (conflict *clause) {
+	// If only one literal is not false, addClause makes it true and puts it first. Otherwise one must be chosen.
 	conflict = s.addClause(c)
 	if conflict == nil && !s.isTrue[c.literals[0]] {
 		s.decideOneLiteral(c)
