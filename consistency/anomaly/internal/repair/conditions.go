@@ -159,8 +159,8 @@ func (s *search) countChances(results int32) tally {
 	s.counted = append(s.counted[:valid], s.guide[valid:]...)
 	s.chancesUpTo = s.chancesUpTo[:valid]
 	var total tally
-	for _, last := range s.chancesUpTo[max(0, valid-1):] {
-		total = last
+	if valid > 0 {
+		total = s.chancesUpTo[valid-1]
 	}
 	for _, n := range s.guide[valid:] {
 		if n.op != inserted && s.hadChance(n) {

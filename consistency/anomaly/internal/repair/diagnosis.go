@@ -133,9 +133,8 @@ func New(p Problem) *Diagnosis {
 	d.edits = map[edit][]outcome{}
 	d.timesOf = map[string]times{}
 	d.resultBits = map[string]int{}
-	byReturn := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return v.Info[x] })
-	order.SortBy(byReturn, v.Ret)
-	d.tree = newTree(graph, p.Machine.Init(v.Key[0]), byReturn)
+	d.splits = splitStates{numbers: map[split]int32{}, sides: map[side]*side{}}
+	d.tree = newTree(graph, p.Machine.Init(v.Key[0]), order.ByReturn(v))
 	d.completed = int32(d.frontier.Left)
 	d.pending = slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool {
 		return !v.Info[x] || v.Idle != nil && v.Idle[x]

@@ -34,10 +34,6 @@ func isSplit(state int32) bool { return state < 0 }
 func (t *splitStates) at(state int32) split { return t.all[-state-1] }
 
 func (t *splitStates) number(s split) int32 {
-	if t.numbers == nil {
-		t.numbers = map[split]int32{}
-		t.sides = map[side]*side{}
-	}
 	if t.numbers[s] == 0 {
 		t.all = append(t.all, s)
 		t.numbers[s] = int32(-len(t.all))

@@ -221,7 +221,7 @@ func (s *search) goBack(t task) {
 	n := t.node
 	s.visit(n, nil)
 	s.offerDelay(n)
-	if n.parent != nil && s.guideEnd().length-n.length < maxLookBack || n.parent != nil && s.Kind == none {
+	if n.parent != nil && (s.guideEnd().length-n.length < maxLookBack || s.Kind == none) {
 		s.push(task{run: (*search).goBack, node: n.parent, cost: s.distanceCost(n.parent) - faultCost})
 	}
 	s.push(task{run: (*search).extend, node: n, cost: s.startCost(n), next: n.length + 1})

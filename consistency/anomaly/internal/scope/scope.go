@@ -90,19 +90,18 @@ func (sc *Scope) learn(c *Case) {
 func (sc *Scope) findOrder(c *Case) {
 	sc.Pace.Check()
 	levelOrder, hints, err := c.Level.OrderWith(sc.View, c.Oracles)
-	rules := &order.Rules{Hard: levelOrder}
 	sc.HasOneOrder = c.Level.Order != nil && err == nil || levelOrder != nil
 	switch {
 	case sc.HasOneOrder:
 	case c.Finds != nil || c.Level.Name == "regular-weak" || c.Level.IsEventual():
-		rules.Hard = order.RealTime(sc.View, order.Span{})
+		levelOrder = order.RealTime(sc.View, order.Span{})
 	default:
-		rules.Hard = []order.Source{order.Session(sc.View, nil, false)}
+		levelOrder = []order.Source{order.Session(sc.View, nil, false)}
 	}
 	sc.arbitrated = !sc.HasOneOrder && len(c.Oracles) > 0 && consistency.Implies("session", c.Level.Name)
 	sc.Hints = hints
 	sc.Findings, sc.Hints.Findings = sc.Hints.Findings, nil
-	sc.Hard = append(rules.Hard, sc.Hints.Hard...)
+	sc.Hard = append(levelOrder, sc.Hints.Hard...)
 	rank := map[Source]int{RealTime: 0, Session: 1, Hinted: 2}
 	algo.SortStableFunc(sc.Hard, func(a, b order.Source) int { return rank[SourceOf(&a)] - rank[SourceOf(&b)] })
 }

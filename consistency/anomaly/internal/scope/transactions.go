@@ -26,9 +26,7 @@ func (sc *Scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	isolated := level != nil && transactional && c.Level.Text() == ""
 	if isolated {
 		strength = level.Strength
-		ok = true
-	}
-	if !ok {
+	} else if !ok {
 		return nil
 	}
 	sc.Pace.Check()

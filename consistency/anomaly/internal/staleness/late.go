@@ -31,11 +31,8 @@ func LateReplica(e *cores.Explorer) *story.Story {
 	if suspect < 0 {
 		return nil
 	}
-	late, _ := findLateRead(e, replicaLevel(anyLag, -1), suspect)
-	if late == nil {
-		return nil
-	}
-	return late.tell()
+	s, _ := tellLateRead(e, replicaLevel(anyLag, -1), suspect)
+	return s
 }
 
 // WithLaterReads revises a story that has found no cause, or a stale read, in the light of later reads. A core ends at
@@ -84,12 +81,8 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 		if !e.View.Untimed && len(e.Pool) > cores.LargeCore {
 			bounded = withinTime(margin * int64(likelyLag))
 		}
-		late, kind := findLateRead(e, replicaLevel(bounded, e.View.Node[suspect]), suspect)
-		if late != nil {
-			return late.tell()
-		}
-		if kind != spec.Violation {
-			break
+		if s, kind := tellLateRead(e, replicaLevel(bounded, e.View.Node[suspect]), suspect); kind != spec.Violation {
+			return s
 		}
 	}
 	return nil
@@ -182,8 +175,8 @@ func replicaLevel(base consistency.Level, freeNode int32) consistency.Level {
 	}}
 }
 
-// findLateRead checks the pool at a level. It returns the read to show, or nil, and the kind of the verdict.
-func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*lateRead, spec.Kind) {
+// tellLateRead checks the pool at a level. It returns the story of a late read, or nil, and the kind of the verdict.
+func tellLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*story.Story, spec.Kind) {
 	o, kind := findOrder(e, level, e.Pool)
 	if o == nil {
 		return nil, kind
@@ -197,14 +190,11 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 			late = other
 		}
 	}
-	if late == nil {
+	if late == nil || !late.weighEvidence(o, level) {
 		return nil, kind
 	}
 	late.boundThatHolds = bound
-	if !late.weighEvidence(o, level) {
-		return nil, kind
-	}
-	return late, kind
+	return late.tell(), kind
 }
 
 // weighEvidence sets isHinted and mayBeLost, and reports whether a lag is likelier than a lost write. o is the order of

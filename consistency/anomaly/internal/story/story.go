@@ -46,9 +46,7 @@ type Story struct {
 
 // New begins a story about ops, which may repeat.
 func New(e *cores.Explorer, name string, culprit int32, ops ...int32) *Story {
-	s := &Story{Explorer: e, Name: name, Culprit: culprit, labels: map[int32]string{}}
-	s.Ops = algo.AppendNew(s.Ops, ops...)
-	return s
+	return &Story{Explorer: e, Name: name, Ops: algo.AppendNew(nil, ops...), Culprit: culprit, labels: map[int32]string{}}
 }
 
 // Unnamed tells a core that fits no pattern.
