@@ -145,12 +145,8 @@ func readsOverlappingWrites(v *history.View) []bool {
 	free := make([]bool, v.N)
 	sources := order.RealTime(v, order.Span{})
 	for _, ops := range v.Keys() {
-		var writes []int32
-		for _, x := range ops {
-			if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) { // an unanswered read writes nothing
-				writes = append(writes, x)
-			}
-		}
+		// An unanswered read writes nothing.
+		writes := algo.Filter(ops, func(x int32) bool { return !v.Read[x] && (v.Idle == nil || !v.Idle[x]) })
 		count := countApart(sources, writes)
 		for _, x := range ops {
 			free[x] = v.Read[x] && count(x) < len(writes)
@@ -171,10 +167,8 @@ func countApart(sources []order.Source, writes []int32) func(read int32) int {
 		}
 	}
 	c := sources[0].Relation.(*order.Clock)
-	var outs, ins []int64
-	for _, w := range writes {
-		outs, ins = append(outs, c.Out[w]), append(ins, c.In[w])
-	}
+	outs := algo.Map(writes, func(w int32) int64 { return c.Out[w] })
+	ins := algo.Map(writes, func(w int32) int64 { return c.In[w] })
 	algo.Sort64(outs)
 	algo.Sort64(ins)
 	return func(read int32) int {

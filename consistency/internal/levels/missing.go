@@ -1,7 +1,6 @@
 package levels
 
 import (
-	"cmp"
 	"reflect"
 	"slices"
 	"sort"
@@ -184,7 +183,7 @@ func clockCounter(v *history.View, c *order.Clock) *byClock {
 		}
 	}
 	for _, list := range lists {
-		algo.Sort32StableFunc(list, func(x, y int32) int { return cmp.Compare(c.Out[x], c.Out[y]) })
+		order.SortBy(list, c.Out)
 		for i, x := range list {
 			b.place[x] = int32(i + 1)
 		}

@@ -103,10 +103,8 @@ func SortedBySession(v *history.View, session *order.Clock) []int32 {
 	if inSessionOrder(v, session) {
 		return v.Positions()
 	}
-	ops, rank := algo.Identity(v.N), make([]int64, v.N)
-	for i := range rank {
-		rank[i] = rankOf(session, int32(i))
-	}
+	ops := algo.Identity(v.N)
+	rank := algo.Map(ops, func(x int32) int64 { return rankOf(session, x) })
 	order.SortBy(ops, rank)
 	return ops
 }

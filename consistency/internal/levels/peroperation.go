@@ -70,7 +70,7 @@ func orderEntitled(v *history.View, r *order.Rules, of func(i int32) Entitlement
 		list[i] = of(int32(i))
 		early = early || list[i].Early > 0
 		switch promise, hasPromise := list[i].Promised(); {
-		case hasPromise && v.Read == nil:
+		case (hasPromise || early) && v.Read == nil:
 			return spec.ErrCannotTell
 		case hasPromise && list[i] != promise.Entitlement():
 			return errors.New("an entitlement to max-staleness cannot also be Early, Untimed or Sessionless")
@@ -79,9 +79,6 @@ func orderEntitled(v *history.View, r *order.Rules, of func(i int32) Entitlement
 	isPromisedRead := func(i int32) bool {
 		_, hasPromise := list[i].Promised()
 		return hasPromise && v.Read[i]
-	}
-	if early && v.Read == nil {
-		return spec.ErrCannotTell
 	}
 	timed := func(i int32) bool { return !list[i].Untimed }
 	span := order.Span{From: timed, To: func(i int32) bool { return timed(i) && !isPromisedRead(i) }}

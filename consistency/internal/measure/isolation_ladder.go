@@ -72,15 +72,11 @@ func climbIsolation(
 		}
 		// Without scans, repeatable read is serializability, which is checked before it.
 		if serial := l.Rungs[slices.Index(names, "serializable")]; name == levels.RepeatableRead && !levels.HasScans(s) {
-			l.recordIsolationVerdict(implies, Rung{
-				Level:     name,
-				Kind:      serial.Kind,
-				By:        serial.Level,
-				Oracles:   serial.Oracles,
-				Reason:    serial.Reason,
-				Undecided: serial.Undecided,
-				Unchecked: serial.Unchecked,
-			})
+			r := serial
+			r.Level = name
+			r.By = serial.Level
+			r.States = 0
+			l.recordIsolationVerdict(implies, r)
 			continue
 		}
 		r, err := check(name, o)

@@ -329,12 +329,7 @@ func (m *lagMeasurement) fillReplicaTable(across []lag.Read) {
 
 // summarize fills in t.Nodes and t.Total from t.Reads.
 func (m *lagMeasurement) summarize(t *LagTable) {
-	byNode := make([][]int32, len(m.question.View.NodeName))
-	for x, a := range t.Reads {
-		if n := m.question.View.Node[x]; a.Sight == Measured {
-			byNode[n] = append(byNode[n], int32(x))
-		}
-	}
+	byNode := m.measuredByNode(t.Reads)
 	for _, n := range namedNodes(m.question.View) {
 		if row := summary(t.Reads, byNode[n]); row.Reads > 0 {
 			row.Node = m.question.View.NodeName[n]

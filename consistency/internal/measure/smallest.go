@@ -219,11 +219,11 @@ func (m *lagMeasurement) greatestEstimate(u unit, ops []int32) (greatest int64) 
 	return greatest
 }
 
-// estimatedReads lists, by node, the reads that have an estimate.
-func (m *lagMeasurement) estimatedReads() [][]int32 {
+// measuredByNode lists, by node, the reads that have a measured lag. lags is indexed by operation.
+func (m *lagMeasurement) measuredByNode(lags []Age) [][]int32 {
 	v := m.question.View
 	byNode := make([][]int32, len(v.NodeName))
-	for x, a := range m.estimates {
+	for x, a := range lags {
 		if a.Sight == Measured {
 			byNode[v.Node[x]] = append(byNode[v.Node[x]], int32(x))
 		}
@@ -249,7 +249,7 @@ func (m *lagMeasurement) partOfHistory(ops []int32) (*spec.Subject, strategy.Opt
 // confirmNodes confirms or lowers the greatest estimate of each node, as far as the budget allows.
 func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
 	v := m.question.View
-	for node, reads := range m.estimatedReads() {
+	for node, reads := range m.measuredByNode(m.estimates) {
 		confirmed := &s.confirmed[node]
 		if m.greatestEstimate(s.unit, reads) <= *confirmed {
 			continue
@@ -302,7 +302,7 @@ func withWrites(v *history.View, reads []int32) []int32 {
 // addEstimates enters the estimates into the table.
 func (m *lagMeasurement) addEstimates() {
 	unconfirmed := map[string]bool{}
-	for node, reads := range m.estimatedReads() {
+	for node, reads := range m.measuredByNode(m.estimates) {
 		for _, x := range reads {
 			m.Key.Reads[x] = m.estimates[x]
 		}

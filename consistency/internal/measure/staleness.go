@@ -196,12 +196,8 @@ func worst(counts []StaleCount, names []string, order []int32) []StaleCount {
 }
 
 // namedNodes returns the codes of the nodes that have a name, by name.
-func namedNodes(v *history.View) (order []int32) {
-	for code, name := range v.NodeName {
-		if name != "" {
-			order = append(order, int32(code))
-		}
-	}
+func namedNodes(v *history.View) []int32 {
+	order := algo.Filter(algo.Identity(len(v.NodeName)), func(node int32) bool { return v.NodeName[node] != "" })
 	algo.Sort32Func(order, func(a, b int32) int { return cmp.Compare(v.NodeName[a], v.NodeName[b]) })
 	return order
 }

@@ -70,8 +70,8 @@
 
 - rule: An unanswered read frees no other.
   file: guarantees.go
-  old: 'if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) { // an unanswered read writes nothing'
-  new: 'if !v.Read[x] {'
+  old: 'return !v.Read[x] && (v.Idle == nil || !v.Idle[x]) }'
+  new: 'return !v.Read[x] }'
   test: TestLitmus
   package: consistency
 
