@@ -66,21 +66,16 @@ func closedClocks(v *history.View, sources []order.Source) (closed []*order.Cloc
 
 // clocksOfGroups returns a new clock without groups for each group of c.
 func clocksOfGroups(c *order.Clock) (clocks []*order.Clock) {
-	byGroup := map[int32]*order.Clock{}
-	for x := range int32(len(c.In)) {
-		group := c.GroupOf(x)
-		if group < 0 {
-			continue
+	for _, group := range algo.Partition(len(c.In), c.GroupOf) {
+		clock := &order.Clock{
+			In:  slices.Repeat([]int64{order.InNever}, len(c.In)),
+			Out: slices.Repeat([]int64{order.OutNever}, len(c.In)),
 		}
-		if byGroup[group] == nil {
-			byGroup[group] = &order.Clock{
-				In:  slices.Repeat([]int64{order.InNever}, len(c.In)),
-				Out: slices.Repeat([]int64{order.OutNever}, len(c.In)),
-			}
-			clocks = append(clocks, byGroup[group])
+		for _, x := range group {
+			clock.In[x] = c.In[x]
+			clock.Out[x] = c.Out[x]
 		}
-		byGroup[group].In[x] = c.In[x]
-		byGroup[group].Out[x] = c.Out[x]
+		clocks = append(clocks, clock)
 	}
 	return clocks
 }

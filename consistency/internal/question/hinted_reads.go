@@ -25,6 +25,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -59,13 +60,10 @@ func forHints(l levels.Level, v *history.View, oracles []order.Oracle) levels.Le
 
 // mayOrderReads reports whether some completed read has a hint of one of the oracles.
 func mayOrderReads(v *history.View, oracles []order.Oracle) bool {
-	for i := range oracles {
-		use := oracleUse{Oracle: &oracles[i], view: v}
-		if slices.ContainsFunc(v.Positions(), func(x int32) bool { return v.Read[x] && use.hasHint(x) }) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(oracles, func(o order.Oracle) bool {
+		use := oracleUse{Oracle: &o, view: v}
+		return slices.ContainsFunc(v.Positions(), func(x int32) bool { return v.Read[x] && use.hasHint(x) })
+	})
 }
 
 func withoutEdgesToReads(v *history.View, c *order.Clock) *order.Clock {
@@ -242,10 +240,7 @@ func (m *windowMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	if isRead && m.owed[op]-scope.completedWrites >= limit {
 		return op, false
 	}
-	added := int32(1)
-	if !m.view.MakesVersion(op) {
-		added = 0
-	}
+	added := int32(algo.OneIf(m.view.MakesVersion(op)))
 	for _, reads := range [][]agingRead{m.expired, scope.reads} {
 		for _, read := range reads {
 			if read.writes+added >= limit && m.precedes(op, read.op) {
@@ -299,8 +294,7 @@ func (f *windowFacts) withRead(reads []agingRead, read agingRead) []agingRead {
 // covers reports whether everything that precedes the read b also precedes the read a.
 func (f *windowFacts) covers(a, b int32) bool {
 	for _, c := range f.clocks {
-		sameGroup := c.Within == nil || c.Within[a] == c.Within[b]
-		if c.In[b] != order.InNever && (!sameGroup || c.In[a] < c.In[b]) {
+		if c.In[b] != order.InNever && (c.GroupOf(a) != c.GroupOf(b) || c.In[a] < c.In[b]) {
 			return false
 		}
 	}

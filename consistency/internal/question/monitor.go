@@ -33,13 +33,7 @@ type Monitor interface {
 type Monitors []Monitor
 
 // Clone returns a copy of each monitor.
-func (all Monitors) Clone() Monitors {
-	clones := make(Monitors, len(all))
-	for i, m := range all {
-		clones[i] = m.Clone()
-	}
-	return clones
-}
+func (all Monitors) Clone() Monitors { return algo.Map(all, Monitor.Clone) }
 
 // Admit places op in each monitor, and reports whether all accept it. If not, they must not be used any more.
 func (all Monitors) Admit(op int32) bool {

@@ -3,8 +3,6 @@ package question
 // This file is about histories in which each operation has a process of its own, as when a table has no column for it.
 
 import (
-	"slices"
-
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -27,11 +25,8 @@ func (q *Question) untestedSessions() []Reservation {
 
 // restsOnSessions reports whether the level orders the operations of a process, and has no real time to do so anyway.
 func (q *Question) restsOnSessions() bool {
-	has := func(name string) bool {
-		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Name == name })
-	}
 	return q.Level.Evidence != 0 || q.Level.PromisesSessions(q.View) ||
-		has(order.SessionName) && !has(order.RealTimeName)
+		q.HasHardOrder(order.SessionName) && !q.HasHardOrder(order.RealTimeName)
 }
 
 // hasSessionOrder reports whether some process has made two calls, including those that failed.

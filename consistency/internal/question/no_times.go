@@ -35,8 +35,7 @@ func (q *Question) lacksRealTime() bool {
 	}
 	// The levels regular-weak and eventual have no single order, and so use real time without having it in their hard
 	// order.
-	return q.Level.Name == "regular-weak" || q.Level.IsEventual() ||
-		slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Name == order.RealTimeName })
+	return q.Level.Name == "regular-weak" || q.Level.IsEventual() || q.HasHardOrder(order.RealTimeName)
 }
 
 // whyNoRealTime returns the reason of a pass that is vacuous for lack of times. If it can, it names the weaker

@@ -356,9 +356,7 @@ func (m *numberingMonitor) AppendState(state []byte) []byte {
 		state = append(state, flags)
 		if m.learns {
 			state = binary.AppendVarint(state, int64(len(key.clues)))
-			for _, clue := range key.clues {
-				state = binary.AppendVarint(state, int64(clue))
-			}
+			state = appendNumbers(state, key.clues)
 		}
 	}
 	return binary.AppendVarint(state, int64(m.lastOwner))

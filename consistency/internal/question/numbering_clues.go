@@ -54,7 +54,7 @@ func (g *gate) reservePresumedIdleness(b budget.Budget, p *spec.Part, ops []int3
 		fits := func(doubts bool) bool {
 			m := newNumberingMonitor(n, rules, g.Subject, g.PlainMachines(b.Context(), rules.View)())
 			m.doubts = doubts
-			return !slices.ContainsFunc(witness, func(op int32) bool { return !Monitors{m}.Admit(op) })
+			return algo.All(witness, Monitors{m}.Admit)
 		}
 		if n.MayBeIdle != nil && !fits(true) && fits(false) {
 			g.reservations = algo.AppendNew(g.reservations, Reservation{

@@ -80,7 +80,7 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 func (u oracleUse) applies(x int32) bool {
 	places := func(r order.Relation) bool {
 		c, ok := r.(*order.Clock)
-		return !ok || (c.Within == nil || c.Within[x] >= 0) && (c.Out[x] != order.OutNever || c.In[x] != order.InNever)
+		return !ok || c.GroupOf(x) >= 0 && (c.Out[x] != order.OutNever || c.In[x] != order.InNever)
 	}
 	numbers := func(n order.Numbering) bool { return n.Place[x] != order.InNever }
 	return u.hasHint(x) &&
@@ -97,19 +97,23 @@ func (u oracleUse) hasHint(x int32) bool {
 	})
 }
 
+// scopeOf returns the key within which the oracle compares x. If it compares across keys, all count as key 0.
+func (u oracleUse) scopeOf(x int32) int32 {
+	if u.AllKeys {
+		return 0
+	}
+	return u.view.Key[x]
+}
+
 // couldContradict reports whether the oracle compared the hints of two operations of a subhistory, so that they
 // could have contradicted each other. The operations are whole[k] for each k in keep.
 func (u oracleUse) couldContradict(whole, keep []int32) bool {
-	seenKeys := map[int32]bool{} // if the oracle compares across keys, all count as key 0
+	seenKeys := map[int32]bool{}
 	for _, k := range keep {
-		x := whole[k]
-		key := int32(0)
-		if u.onlySoft || !u.applies(x) {
+		if u.onlySoft || !u.applies(whole[k]) {
 			continue
 		}
-		if !u.AllKeys {
-			key = u.view.Key[x]
-		}
+		key := u.scopeOf(whole[k])
 		if seenKeys[key] {
 			return true
 		}
@@ -125,29 +129,22 @@ func (u oracleUse) undefined() bool {
 	if u.defined != nil || u.relations == nil {
 		return u.defined != nil && !*u.defined
 	}
-	// The oracle compares only operations of one scope: one key, or all keys.
-	scope := func(x int32) int32 {
-		if u.AllKeys {
-			return 0
-		}
-		return u.view.Key[x]
-	}
 	// by scope: the only operation to which it applies, or -1
 	onlyHinted := slices.Repeat([]int32{-1}, len(u.view.KeyName))
 	for x := range int32(u.view.N) {
 		if !u.applies(x) {
 			continue
 		}
-		if onlyHinted[scope(x)] >= 0 {
+		if onlyHinted[u.scopeOf(x)] >= 0 {
 			return false
 		}
-		onlyHinted[scope(x)] = x
+		onlyHinted[u.scopeOf(x)] = x
 	}
 	// No scope has two such operations. The oracle may still order the only one against an operation without
 	// hints.
 	hasPairs := false
 	for x := range int32(u.view.N) {
-		y := onlyHinted[scope(x)]
+		y := onlyHinted[u.scopeOf(x)]
 		hasPairs = hasPairs || y != x
 		if y >= 0 && y != x &&
 			slices.ContainsFunc(u.relations, func(r order.Relation) bool { return r.Precedes(x, y) || r.Precedes(y, x) }) {

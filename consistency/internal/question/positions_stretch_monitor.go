@@ -55,14 +55,12 @@ func (q *Question) newStretchMonitor(ctx context.Context, r *order.Rules) *stret
 	}
 	facts.model = q.modelForPositions(ctx, v)
 	facts.mustSee = func(earlier, read int32) bool { return q.placed.mustSee(v.Ops[earlier], v.Ops[read]) }
+	states := slices.Repeat([]int32{-1}, len(v.KeyName))
 	for number, stretch := range facts.stretches {
+		states[v.Key[stretch[0]]] = facts.model.Init(v.Key[stretch[0]])
 		for index, op := range stretch {
 			facts.placeOf[op] = stretchPlace{int32(number), int32(index)}
 		}
-	}
-	states := slices.Repeat([]int32{-1}, len(v.KeyName))
-	for _, stretch := range facts.stretches {
-		states[v.Key[stretch[0]]] = facts.model.Init(v.Key[stretch[0]])
 	}
 	return &stretchMonitor{stretchFacts: facts, states: states}
 }

@@ -31,8 +31,8 @@ func (s *Subhistory) WithWritesBeforeReads(ops []int32) []int32 {
 	r := s.Rules()
 	v := r.View
 	isPendingWrite := algo.Map(v.Positions(), func(op int32) bool { return v.Info[op] && !v.Read[op] })
-	index := indexesIn(v, ops)
-	newPlace := algo.Map(index, func(i int) int { return 2 * i }) // the odd numbers are for the writes that move
+	index := order.Places(ops, v.N)
+	newPlace := algo.Map(index, func(i int32) int32 { return 2 * i }) // the odd numbers are for the writes that move
 	for i := range r.Hard {
 		source := &r.Hard[i]
 		if source.Positions == nil {
@@ -96,10 +96,7 @@ func (m *togetherMonitor) Admit(op int32) (obstacle int32, ok bool) {
 func (m *togetherMonitor) AppendState(state []byte) []byte {
 	state = binary.AppendVarint(state, int64(m.log))
 	state = binary.AppendVarint(state, m.position)
-	if m.isClosed {
-		return append(state, 1)
-	}
-	return append(state, 0)
+	return append(state, byte(algo.OneIf(m.isClosed)))
 }
 
 func (m *togetherMonitor) Clone() Monitor              { return new(*m) }

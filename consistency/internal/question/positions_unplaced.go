@@ -78,7 +78,7 @@ func (s *Subhistory) splitByChanges(b budget.Budget, source *order.Source, ops [
 	if len(groupsOf) == 0 {
 		return -1, -1
 	}
-	index := indexesIn(v, ops)
+	index := order.Places(ops, v.N)
 	if uses := s.cellUses(b); uses != nil {
 		// One key holds all that transactions touch, so no rearrangement could move an attempt past any write.
 		for _, log := range algo.SortedKeys(groupsOf) {
@@ -105,17 +105,8 @@ func (s *Subhistory) splitByChanges(b budget.Budget, source *order.Source, ops [
 	return -1, -1
 }
 
-// indexesIn returns, by operation, its index in an order.
-func indexesIn(v *history.View, ops []int32) []int {
-	index := make([]int, v.N)
-	for i, op := range ops {
-		index[op] = i
-	}
-	return index
-}
-
 // extentOf returns the indexes of a group's first read, and of its last operation.
-func extentOf(group views.SamePosition, index []int) (first, last int) {
+func extentOf(group views.SamePosition, index []int32) (first, last int32) {
 	for _, op := range slices.Concat(group.Reads, group.Attempts) {
 		last = max(last, index[op])
 	}
@@ -124,12 +115,12 @@ func extentOf(group views.SamePosition, index []int) (first, last int) {
 
 // withinExtents returns the operations of an order that lie in the extent of some group. Only these can be forced between
 // two operations of a group, because whatever must follow an operation does follow it in the order.
-func withinExtents(ops []int32, index []int, groupsOf map[int32][]views.SamePosition) (within []int32) {
+func withinExtents(ops, index []int32, groupsOf map[int32][]views.SamePosition) (within []int32) {
 	ends := make([]int, len(ops)) // by index: where the longest extent ends that starts there
 	for _, groups := range groupsOf {
 		for _, group := range groups {
 			first, last := extentOf(group, index)
-			ends[first] = max(ends[first], last+1)
+			ends[first] = max(ends[first], int(last)+1)
 		}
 	}
 	end := 0
@@ -242,7 +233,7 @@ func (s *Subhistory) changesIn(b budget.Budget, ops []int32, mayChange []bool) [
 // the plain reads, and changes the operations that count as writes.
 func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, isRead, changes []bool) map[int32][]int32 {
 	v := r.View
-	within := source.Relation.(*order.Clock).Within
+	clock := source.Relation.(*order.Clock)
 	writesOf := map[int32][]int32{}
 	seenIn := map[int32]int32{} // by key: the log of a plain read before the key's next write
 	for _, op := range slices.Backward(ops) {
@@ -260,10 +251,8 @@ func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, isRead, c
 		case wasSeen:
 			writesOf[readersLog] = append(writesOf[readersLog], op)
 		case !v.Info[op]: // the store may not number such a write, and no read with a position relies on it
-		case within == nil:
-			writesOf[0] = append(writesOf[0], op)
-		case within[op] >= 0:
-			writesOf[within[op]] = append(writesOf[within[op]], op)
+		case clock.GroupOf(op) >= 0:
+			writesOf[clock.GroupOf(op)] = append(writesOf[clock.GroupOf(op)], op)
 		}
 	}
 	return writesOf

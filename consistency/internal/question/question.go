@@ -267,7 +267,7 @@ func (q *Question) All() []int32 {
 // Keys returns the keys to check, as reports order them, including keys without operations.
 func (q *Question) Keys() []Key { return q.keys() }
 
-func (q *Question) listKeys() (keys []Key) {
+func (q *Question) listKeys() []Key {
 	names := q.View.KeyName
 	switch {
 	case q.OnlyKey != nil:
@@ -276,16 +276,17 @@ func (q *Question) listKeys() (keys []Key) {
 		return []Key{{Name: names[0], Ops: q.All()}}
 	}
 	byKey := q.View.Keys()
-	keys = slices.Grow(keys, len(names))
-	for _, code := range q.View.KeyOrder() {
-		keys = append(keys, Key{Name: names[code], Ops: byKey[code]})
-	}
-	return keys
+	return algo.Map(q.View.KeyOrder(), func(code int32) Key { return Key{Name: names[code], Ops: byKey[code]} })
 }
 
 // SeveralKeys reports whether the operations have more than one key.
 func (q *Question) SeveralKeys() bool {
 	return slices.ContainsFunc(q.View.Key, func(key int32) bool { return key != q.View.Key[0] })
+}
+
+// HasHardOrder reports whether the Rules have a source of hard order with this name.
+func (q *Question) HasHardOrder(name string) bool {
+	return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Name == name })
 }
 
 // HasWindow reports whether hints place the reads at a level that lets them see one of the last few versions.

@@ -19,15 +19,10 @@ func (q *Question) splits() bool {
 	if q.Level.IsMaxStaleness { // a promise about each key, to which one clock across the keys adds nothing
 		return !q.hintsChainAcrossKeys()
 	}
-	for _, s := range q.Rules.Hard {
-		if s.CrossKey {
-			return false
-		}
-		if s.Name == order.SessionName && !s.PerKey && !q.sessionInRealTime(s) {
-			return false
-		}
+	tiesKeysTogether := func(s order.Source) bool {
+		return s.CrossKey || s.Name == order.SessionName && !s.PerKey && !q.sessionInRealTime(s)
 	}
-	return true
+	return !slices.ContainsFunc(q.Rules.Hard, tiesKeysTogether)
 }
 
 // sessionInRealTime reports whether every session edge between operations of
@@ -42,8 +37,7 @@ func (q *Question) sessionInRealTime(session order.Source) bool {
 	if len(q.View.KeyName) == 1 {
 		return true
 	}
-	last := q.lastOfOtherKey(clock)
-	for b, a := range last {
+	for b, a := range q.lastOfOtherKey(clock) {
 		if a >= 0 && !q.inRealTime(a, int32(b)) {
 			return false
 		}
@@ -77,14 +71,10 @@ func (q *Question) lastOfOtherKey(session *order.Clock) []int32 {
 		if session.Out[x] == order.OutNever {
 			continue
 		}
-		switch {
-		case !ok:
-			latest[v.Process[x]] = pair{x, -1}
-		case v.Key[p.a] == v.Key[x]:
-			latest[v.Process[x]] = pair{x, p.b}
-		default:
-			latest[v.Process[x]] = pair{x, p.a}
+		if ok && v.Key[p.a] != v.Key[x] {
+			p.b = p.a
 		}
+		latest[v.Process[x]] = pair{x, p.b}
 	}
 	return last
 }

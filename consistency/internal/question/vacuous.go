@@ -65,10 +65,8 @@ func (g *gate) tested(keep []int32) bool {
 		_, unchecked := slices.BinarySearch(g.unchecked, x)
 		return !unchecked && g.Subject.Tests(g.Whole[x])
 	}
-	if slices.ContainsFunc(keep, isTested) {
-		return true
-	}
-	return slices.ContainsFunc(g.oracleUses, func(u oracleUse) bool { return u.couldContradict(g.Whole, keep) })
+	couldContradict := func(u oracleUse) bool { return u.couldContradict(g.Whole, keep) }
+	return slices.ContainsFunc(keep, isTested) || slices.ContainsFunc(g.oracleUses, couldContradict)
 }
 
 // whyUntested tells the user why none of the operations in keep could have been rejected.

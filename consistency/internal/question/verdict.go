@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
 
@@ -49,12 +50,8 @@ func finishPart(p *spec.Part) {
 		return
 	}
 	p.Reason = budget.Reason(p.Budget)
-	switch p.States {
-	case 0: // a search that was interrupted in a step of the model has lost its count
-	case 1:
-		p.Reason += " after 1 state"
-	default:
-		p.Reason += fmt.Sprintf(" after %d states", p.States)
+	if p.States > 0 { // a search that was interrupted in a step of the model has lost its count
+		p.Reason += " after " + phrase.Count(int(p.States), "state")
 	}
 	if p.Budget != budget.Cancelled && p.Placed > 0 {
 		p.Reason += fmt.Sprintf("; the longest order found has %d of %d operations", p.Placed, p.Ops)

@@ -199,28 +199,21 @@ func (c *checker) decideWithConditions(
 	if !keepsSpans {
 		start.IgnoreSpans()
 	}
-	// tryOrder reports whether an order can be made to meet the conditions, and then makes it the witness.
+	// tryOrder reports whether an order, with positions in t, can be made to meet the conditions, and then makes it the
+	// witness.
 	tryOrder := func(candidate []int32) bool {
-		local := c.positionsIn(t, candidate)
-		repaired := withPendingWrites(view, start.Clone(), local, b)
-		if repaired == nil || len(repaired) > len(local) && c.confirmPart(b, rules, repaired) != nil {
+		repaired := withPendingWrites(view, start.Clone(), candidate, b)
+		if repaired == nil || len(repaired) > len(candidate) && c.confirmPart(b, rules, repaired) != nil {
 			return false
 		}
-		p.Witness = repaired
-		p.Translate(func(x int32) int32 { return t.keep[x] })
+		p.Witness = algo.Map(repaired, func(x int32) int32 { return t.keep[x] })
 		return true
 	}
-	if tryOrder(witness) {
-		return p, nil
-	}
-	tryLocal := func(local []int32) bool {
-		return tryOrder(algo.Map(local, func(x int32) int32 { return t.keep[x] }))
-	}
-	if c.fitByNumbers(b, rules, c.positionsIn(t, witness), tryLocal) {
+	if tryOrder(c.positionsIn(t, witness)) || c.fitByNumbers(b, rules, c.positionsIn(t, witness), tryOrder) {
 		return p, nil
 	}
 	if hasGaps(rules) {
-		fitted, err := c.fitIntoLog(b, rules, c.positionsIn(t, witness), tryLocal)
+		fitted, err := c.fitIntoLog(b, rules, c.positionsIn(t, witness), tryOrder)
 		if fitted.Kind == spec.Consistent {
 			return p, err
 		}
@@ -248,7 +241,7 @@ func (c *checker) decideWithConditions(
 				return bounded, err
 			case bounded.Kind != spec.Consistent:
 				low = bound + 1
-			case tryOrder(bounded.Witness):
+			case tryOrder(c.positionsIn(t, bounded.Witness)):
 				return p, nil
 			default:
 				high = bound - 1
@@ -334,8 +327,7 @@ func unusedPendingWrites(v *history.View, witness []int32) map[int32][]int32 {
 	for _, op := range witness {
 		isUnused[op] = false
 	}
-	isNoCandidate := func(op int32) bool { return !isUnused[op] || v.Idle[op] }
-	pending := slices.DeleteFunc(slices.Clone(v.Positions()), isNoCandidate)
+	pending := algo.Filter(v.Positions(), func(op int32) bool { return isUnused[op] && !v.Idle[op] })
 	order.SortBy(pending, v.Call)
 	byKey := map[int32][]int32{}
 	for _, op := range pending {

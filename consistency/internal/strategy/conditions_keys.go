@@ -16,15 +16,13 @@ func (c *checker) findKeyThatBreaksConditions(
 	b budget.Budget, rules *order.Rules, witness []int32, keepsSpans bool,
 ) (spec.Part, error) {
 	witnesses := algo.Group(len(c.view.KeyName), witness, func(op int32) int32 { return c.view.Key[op] })
-	opsByKey := c.view.Keys()
-	for _, key := range c.view.KeyOrder() {
-		t := task{key: c.view.KeyName[key], keep: opsByKey[key]}
+	for _, t := range c.tasks() {
 		if len(t.keep) == 0 {
 			continue
 		}
 		share := b.Share(statesForAttempt(len(t.keep)))
 		keyRules := rules.Slice(t.keep, c.view.Slice(t.keep))
-		part, err := c.decideWithConditions(share, t, keyRules, witnesses.Of(key), keepsSpans)
+		part, err := c.decideWithConditions(share, t, keyRules, witnesses.Of(c.view.Key[t.keep[0]]), keepsSpans)
 		if err != nil || part.Kind == spec.Violation {
 			part.Culprit = t.key
 			return part, err

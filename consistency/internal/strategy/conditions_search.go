@@ -134,7 +134,9 @@ func (m *monitoredMachine) explainDeadEnd(p engine.Problem, deepest []int32, tex
 
 // monitoredMachine is a machine for one object. Its state is that of some monitors, of which the first steps the model.
 type monitoredMachine struct {
+	view    *history.View
 	model   spec.Machine
+	classes map[[2]int32]int32 // numbers the pairs of a key and a class of the model
 	states  []question.Monitors
 	numbers map[string]int32 // of the states, by their bytes
 	scratch []byte
@@ -145,7 +147,7 @@ type monitoredMachine struct {
 // the level's validity.
 func newMonitoredMachine(v *history.View, model spec.Machine, start question.Monitors) *monitoredMachine {
 	states := &modelStates{view: v, model: model, byKey: slices.Repeat([]int32{-1}, len(v.KeyName))}
-	m := &monitoredMachine{model: model, numbers: map[string]int32{}}
+	m := &monitoredMachine{view: v, model: model, classes: map[[2]int32]int32{}, numbers: map[string]int32{}}
 	m.number(append(question.Monitors{states}, start...))
 	return m
 }
@@ -193,12 +195,14 @@ func (m *monitoredMachine) Step(state, op int32) (int32, bool) {
 	return m.number(next), true
 }
 
-// Class implements spec.Classer.
+// Class implements spec.Classer. Operations are alike if they have one key, and neither the model nor a monitor tells
+// them apart.
 func (m *monitoredMachine) Class(op int32) int32 {
 	if slices.ContainsFunc(m.states[0], func(each question.Monitor) bool { return each.Distinguishes(op) }) {
 		return -1 - op
 	}
-	return m.states[0][0].(*modelStates).class(op)
+	class, _ := algo.Number(m.classes, [2]int32{m.view.Key[op], spec.ClassOf(m.model, op)})
+	return class
 }
 
 // Bytes implements spec.Sizer.
@@ -209,8 +213,6 @@ type modelStates struct {
 	view  *history.View
 	model spec.Machine
 	byKey []int32 // the state of each key, or -1 before its first operation
-	// classes numbers the pairs of a key and a class of the model.
-	classes map[[2]int32]int32
 }
 
 func (m *modelStates) Admit(op int32) (obstacle int32, ok bool) {
@@ -223,15 +225,6 @@ func (m *modelStates) Admit(op int32) (obstacle int32, ok bool) {
 		m.byKey[key] = state
 	}
 	return op, ok
-}
-
-// class returns a number that is equal for operations of one key that the model treats alike.
-func (m *modelStates) class(op int32) int32 {
-	if m.classes == nil {
-		m.classes = map[[2]int32]int32{}
-	}
-	class, _ := algo.Number(m.classes, [2]int32{m.view.Key[op], spec.ClassOf(m.model, op)})
-	return class
 }
 
 func (m *modelStates) Clone() question.Monitor {

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/solver/lag"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/threshold"
 )
 
@@ -44,12 +45,7 @@ func (c *checker) withinBoundByHints(b budget.Budget, r *order.Rules) plan.Outco
 		if clock == nil {
 			return s.Hint && paths.General(s)
 		}
-		for x, in := range clock.In {
-			if in == order.InNever && !v.Info[x] {
-				return false
-			}
-		}
-		return true
+		return algo.All(v.Positions(), func(x int32) bool { return v.Info[x] || clock.In[x] != order.InNever })
 	}
 	if v.N <= threshold.FollowHints || !slices.ContainsFunc(r.Hard, placesAll) {
 		return plan.CannotTell("")

@@ -22,8 +22,7 @@ type sorter struct {
 // clockQueue has the operations of a clock by group. An operation is released when no unplaced one has a lower Out than
 // its In.
 type clockQueue struct {
-	*order.Clock
-	group       []int32   // nil if there is only one
+	order.Clock           // with dense numbers for its groups
 	byOut, byIn [][]int32 // by group: from the first that is not placed, and the first that is not released
 }
 
@@ -76,7 +75,7 @@ func sortSparse(b budget.Budget, r *order.Rules, ops []int32, pairs [][2]int32) 
 			s.release(later)
 		}
 		for _, q := range queues {
-			s.advance(q, q.groupOf(x))
+			s.advance(q, q.GroupOf(x))
 		}
 	}
 	if len(sorted) < len(ops) {
@@ -86,15 +85,15 @@ func sortSparse(b budget.Budget, r *order.Rules, ops []int32, pairs [][2]int32) 
 }
 
 func (s *sorter) newQueue(c *order.Clock, ops []int32) *clockQueue {
-	q := &clockQueue{Clock: c}
+	q := &clockQueue{Clock: *c}
 	groups := 1
 	if c.Within != nil {
-		q.group, groups = c.DenseGroups()
+		q.Within, groups = c.DenseGroups()
 	}
 	listBy := func(column []int64, never int64) (lists [][]int32) {
-		isUnordered := func(x int32) bool { return q.groupOf(x) < 0 || column[x] == never }
+		isUnordered := func(x int32) bool { return q.GroupOf(x) < 0 || column[x] == never }
 		listed := slices.DeleteFunc(slices.Clone(ops), isUnordered)
-		byGroup := algo.Group(groups, listed, q.groupOf)
+		byGroup := algo.Group(groups, listed, q.GroupOf)
 		for group := range byGroup.Len() {
 			order.SortBy(byGroup.Of(group), column)
 			lists = append(lists, byGroup.Of(group))
@@ -109,13 +108,6 @@ func (s *sorter) newQueue(c *order.Clock, ops []int32) *clockQueue {
 		}
 	}
 	return q
-}
-
-func (q *clockQueue) groupOf(x int32) int32 {
-	if q.group == nil {
-		return 0
-	}
-	return q.group[x]
 }
 
 // advance releases the operations of a group that the clock no longer holds back.

@@ -38,8 +38,7 @@ func (c *checker) runPreferringSessionOrder() (plan.Outcome, error) {
 // write before it has got it.
 func (c *checker) withWritesInRealTime() *checker {
 	v := c.view
-	hasRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
-	if c.engine != plan.Auto || v.NoRealTime() || c.rules.Findings != nil || slices.ContainsFunc(c.rules.Hard, hasRealTime) {
+	if c.engine != plan.Auto || v.NoRealTime() || c.rules.Findings != nil || c.question.HasHardOrder(order.RealTimeName) {
 		return nil
 	}
 	var isUnplaced order.Filter

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/threshold"
 	"pinyon/internal/witness"
 )
@@ -41,9 +42,8 @@ func (c *checker) strongerLevels() (list []strongerLevel) {
 	if !c.opts.isNotLinearizable || c.oneOrder() && c.question.SeveralKeys() {
 		list = append(list, linearizable)
 	}
-	isRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
 	// Every level that ignores real time follows from sequential, whatever its parameters.
-	isImplied := !slices.ContainsFunc(c.rules.Hard, isRealTime) || levels.Implies(orderedSequential.name, c.level.Name)
+	isImplied := !c.question.HasHardOrder(order.RealTimeName) || levels.Implies(orderedSequential.name, c.level.Name)
 	if isImplied && c.level.Name != orderedSequential.name && c.view.Read != nil && !c.opts.isRung {
 		list = append(list, orderedSequential)
 	}
@@ -371,10 +371,7 @@ func (c *checker) describeFailure(level strongerLevel, o plan.Outcome) string {
 	}
 	where := p.Stuck
 	if p.Proof != nil {
-		ops := slices.Clone(p.Proof.Ops)
-		for _, edge := range p.Proof.Cycle {
-			ops = append(ops, edge.From)
-		}
+		ops := slices.Concat(p.Proof.Ops, algo.Map(p.Proof.Cycle, func(e spec.Edge) int32 { return e.From }))
 		ops = slices.DeleteFunc(ops, func(op int32) bool { return c.view.Info[op] })
 		if len(ops) > 0 { // the last to return completes the violation
 			order.SortBy(ops, c.view.Ret)

@@ -55,10 +55,9 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 // byEachKey looks for a key that is a violation by itself. If all keys pass, it keeps their linearizations in
 // c.passed.
 func (c *checker) byEachKey() (plan.Outcome, error) {
-	const needsOneViolation = true
 	c.isBeforeMerge = true
 	defer func() { c.isBeforeMerge = false }()
-	parts, err := c.decideKeys(needsOneViolation)
+	parts, err := c.decideKeys(true /* needsOneViolation */)
 	for i := range parts {
 		c.keyStates += parts[i].States
 	}
