@@ -140,7 +140,7 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 		return p.decideWithOrder(b.Context(), m, verbose)
 	}
 	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
-		return p.decideWithoutFirstTry(b.Context(), m, verbose, func(int32) bool { return true })
+		return p.decideWithoutFirstTry(b.Context(), m, verbose, anyOperation)
 	}
 	ctx := p.firstTry(b, m)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
@@ -153,7 +153,7 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	if firstResult.Kind == spec.Consistent {
 		ctx = b.Context() // a search that has ended cannot be continued
 	}
-	if err := p.decideWithEngine(ctx, m, explain); err != nil {
+	if err := p.decideWithEngine(ctx, m, explain, anyOperation); err != nil {
 		return p.decideInCallOrder(b, m, err)
 	}
 	if firstResult.Kind == spec.Violation && p.result.Kind == spec.Unknown {
@@ -177,7 +177,7 @@ func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
 	if search.Kind == spec.Unknown && p.result.Kind == spec.Violation && p.result.Explain == nil {
 		again := partition{ops: p.ops, globalPosition: p.globalPosition}
 		// The verdict stands if this check fails or runs out of time.
-		if err := again.decideWithEngine(ctx, m, true); err == nil && again.result.Kind == spec.Violation {
+		if err := again.decideWithEngine(ctx, m, true, anyOperation); err == nil && again.result.Kind == spec.Violation {
 			p.result = again.result
 		}
 	}
@@ -242,37 +242,27 @@ func (p *partition) setResult(r engine.Result) {
 	p.longest = r.Deepest
 }
 
-// decideWithEngine sets p.result by the full engine. Operations that seem to have timed out are treated as
-// pending. After a pass, completeWitness tries to append those that the witness left out. If the model refuses
-// some, the check is repeated with these as completed operations; pending.go explains why the verdict is the same.
-func (p *partition) decideWithEngine(ctx context.Context, m *Model, explain bool) error {
-	h, _ := newHistory([]partition{*p})
-	markPending(ctx, m, h, func(int32) bool { return true })
-	return p.checkUntilComplete(ctx, m, h, explain)
-}
-
 // decideWithoutFirstTry decides a partition about which the call-order search cannot be asked. eligible is as for
 // markPending.
 func (p *partition) decideWithoutFirstTry(
 	ctx context.Context, m *Model, explain bool, eligible func(op int32) bool,
 ) error {
-	check := func(eligible func(op int32) bool) error {
-		h, _ := newHistory([]partition{*p})
-		markPending(ctx, m, h, eligible)
-		m.applyLimit(h, *p)
-		return p.checkUntilComplete(ctx, m, h, explain)
-	}
-	err := check(eligible)
+	err := p.decideWithEngine(ctx, m, explain, eligible)
 	if err == nil || m.Like != "" {
 		return err
 	}
 	// The model has panicked, perhaps in a state that no legal order reaches. The plain search visits no such state.
 	p.engine = "wing-gong"
-	return check(func(int32) bool { return false })
+	return p.decideWithEngine(ctx, m, explain, func(int32) bool { return false })
 }
 
-// checkUntilComplete is the loop of decideWithEngine, for the history h of p.
-func (p *partition) checkUntilComplete(ctx context.Context, m *Model, h *engineHistory, explain bool) error {
+// decideWithEngine sets p.result by the full engine. Eligible operations that seem to have timed out are treated as
+// pending. After a pass, completeWitness tries to append those that the witness left out. If the model refuses
+// some, the check is repeated with these as completed operations; pending.go explains why the verdict is the same.
+func (p *partition) decideWithEngine(ctx context.Context, m *Model, explain bool, eligible func(op int32) bool) error {
+	h, _ := newHistory([]partition{*p})
+	markPending(ctx, m, h, eligible)
+	m.applyLimit(h, *p)
 	for {
 		err := p.checkWithEngine(ctx, m, h, explain)
 		if err != nil || p.result.Kind == spec.Violation || p.result.Kind == spec.Unknown {

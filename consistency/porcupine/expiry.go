@@ -30,33 +30,28 @@ func (m *Model) applyLimit(h *engineHistory, parts ...partition) {
 	}
 	h.Untimed = false
 	h.Header.PendingExpires = m.PendingExpires
-	convert := sinceFirstCall(parts)
-	index := 0
-	for _, p := range parts {
-		for _, recorded := range p.ops {
-			op := &h.Ops[index]
-			index++
-			op.Invoke = convert(recorded.Call)
-			op.Return = convert(recorded.Return)
-			switch {
-			case op.Invoke == history.MaxTime:
-				panicf("with PendingExpires, the calls must be less than %d apart", int64(history.MaxTime))
-			case hasTimedOut(recorded):
-				op.Outcome = history.Info
-			case op.Outcome == history.Info: // a guess of markPending
-				op.Error = history.StillInFlight
-			}
+	ops := allOperations(parts)
+	convert := sinceFirstCall(ops)
+	for index, recorded := range ops {
+		op := &h.Ops[index]
+		op.Invoke = convert(recorded.Call)
+		op.Return = convert(recorded.Return)
+		switch {
+		case op.Invoke == history.MaxTime:
+			panicf("with PendingExpires, the calls must be less than %d apart", int64(history.MaxTime))
+		case hasTimedOut(recorded):
+			op.Outcome = history.Info
+		case op.Outcome == history.Info: // a guess of markPending
+			op.Error = history.StillInFlight
 		}
 	}
 }
 
 // sinceFirstCall returns a function that converts the user's times to the engine's range, from 0 to history.MaxTime.
-func sinceFirstCall(parts []partition) func(int64) int64 {
+func sinceFirstCall(ops []Operation) func(int64) int64 {
 	first := int64(math.MaxInt64)
-	for _, p := range parts {
-		for _, op := range p.ops {
-			first = min(first, op.Call)
-		}
+	for _, op := range ops {
+		first = min(first, op.Call)
 	}
 	// The difference may overflow an int64, but is right as a uint64.
 	return func(t int64) int64 { return int64(min(uint64(max(t, first)-first), history.MaxTime)) }

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // engineInput is what the engine takes for the input of an operation. It includes the output, because a
@@ -73,6 +74,11 @@ func newHistory(parts []partition) (*engineHistory, []endpoint) {
 	})
 	assignTimesAndProcesses(h, endpoints)
 	return h, endpoints
+}
+
+// allOperations returns the user's operations by their indexes in newHistory(parts).
+func allOperations(parts []partition) []Operation {
+	return slices.Concat(algo.Map(parts, func(p partition) []Operation { return p.ops })...)
 }
 
 // partitionKey returns the key that stands for one of count partitions. A lone partition needs none.

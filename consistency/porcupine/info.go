@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/remark"
 )
@@ -47,7 +48,7 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 			continue
 		}
 		if order := p.longestOrder(); len(order) > 0 {
-			li.orders[i] = [][]int{mapSlice(order, func(op int32) int { return int(op) })}
+			li.orders[i] = [][]int{algo.Map(order, func(op int32) int { return int(op) })}
 		}
 		part := p.result
 		if part.Kind == spec.Violation && part.Explain == nil {
@@ -82,26 +83,14 @@ func (p *partition) longestOrder() []int32 {
 
 // stuckOperation returns the first to return of the operations that p.longest lacks, or -1 if there is none.
 func (p *partition) stuckOperation() int32 {
-	placed := make([]bool, len(p.ops))
-	for _, x := range p.longest {
-		placed[x] = true
-	}
+	place := order.Places(p.longest, len(p.ops))
 	stuck := int32(-1)
 	for x := range int32(len(p.ops)) {
-		if !placed[x] && (stuck < 0 || p.ops[x].Return < p.ops[stuck].Return) {
+		if place[x] < 0 && (stuck < 0 || p.ops[x].Return < p.ops[stuck].Return) {
 			stuck = x
 		}
 	}
 	return stuck
-}
-
-// mapSlice returns f of each element of list. The result is never nil.
-func mapSlice[A, B any](list []A, f func(A) B) []B {
-	result := make([]B, len(list))
-	for i, x := range list {
-		result[i] = f(x)
-	}
-	return result
 }
 
 // PartialLinearizations returns at most one legal order for each partition, as
@@ -116,9 +105,10 @@ func (li *LinearizationInfo) PartialLinearizations() [][][]int { return li.order
 func (li *LinearizationInfo) PartialLinearizationsOperations() [][][]Operation {
 	result := make([][][]Operation, len(li.parts))
 	for i, p := range li.parts {
-		result[i] = mapSlice(li.orders[i], func(order []int) []Operation {
-			return mapSlice(order, func(x int) Operation { return p.ops[x] })
-		})
+		result[i] = [][]Operation{} // not nil, even without an order
+		for _, order := range li.orders[i] {
+			result[i] = append(result[i], algo.Map(order, func(x int) Operation { return p.ops[x] }))
+		}
 	}
 	return result
 }
@@ -209,13 +199,9 @@ func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error
 	// Path is what the report calls the history. CheckedLevel is the definition of the level that Level names.
 	in := &report.Input{Path: "history", Level: v.Level, CheckedLevel: linearizable, Subject: s, Verdict: &v}
 	if li.model.Order != nil {
-		var ops []Operation
-		for _, p := range li.parts {
-			ops = append(ops, p.ops...)
-		}
 		v.Oracles = []string{oracleName}
 		in.Oracles = v.Oracles
-		in.CheckedOracles = []order.Oracle{newOracle(&li.model, ops)}
+		in.CheckedOracles = []order.Oracle{newOracle(&li.model, allOperations(li.parts))}
 	}
 	in.Reword = inOwnTerms
 	in.Budget.Time = li.timeout   // also limits the time for explanations
@@ -235,19 +221,16 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	model = model.withDescriptions()
 	// endpoints are all calls and returns, sorted by time.
 	h, endpoints := newHistory(info.parts)
-	index := 0
-	for _, p := range info.parts {
-		for _, op := range p.ops {
-			h.Ops[index].Hints = detailHints(model, op)
-			index++
-		}
+	ops := allOperations(info.parts)
+	for index, op := range ops {
+		h.Ops[index].Hints = detailHints(model, op)
 	}
 	// rankOf converts a time on the user's clock to one of h, whose times are ranks of calls and returns.
 	rankOf := func(t int64) int64 {
 		return int64(sort.Search(len(endpoints), func(i int) bool { return endpoints[i].time >= t }))
 	}
 	if info.model.limits(info.parts...) { // reportInput then gives h the user's times
-		rankOf = sinceFirstCall(info.parts)
+		rankOf = sinceFirstCall(ops)
 	}
 	timedOut, isGuess := info.timeouts(h)
 	options := page.Options{TimedOut: timedOut}

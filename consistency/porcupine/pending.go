@@ -53,6 +53,9 @@ func markPending(ctx context.Context, m *Model, h *engineHistory, eligible func(
 	}
 }
 
+// anyOperation makes every operation eligible for markPending.
+func anyOperation(int32) bool { return true }
+
 // completeWitness returns witness followed by the pending operations of h that it lacks. If the model
 // refuses some of them there, completeWitness marks those as completed in h, and complete is false.
 func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []int32) (order []int32, complete bool) {
@@ -96,13 +99,9 @@ func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []
 // it returns only those that are marked.
 func (li *LinearizationInfo) timeouts(h *engineHistory) (timedOut map[int]bool, isGuess bool) {
 	timedOut = map[int]bool{}
-	index := 0
-	for _, p := range li.parts {
-		for _, op := range p.ops {
-			if hasTimedOut(op) {
-				timedOut[index] = true
-			}
-			index++
+	for index, op := range allOperations(li.parts) {
+		if hasTimedOut(op) {
+			timedOut[index] = true
 		}
 	}
 	isGuess = len(timedOut) == 0 && li.model.PendingExpires <= 0

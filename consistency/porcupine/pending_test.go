@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"pinyon/internal/algo"
 )
 
 // drawnOutcomes returns the outcomes of the bars in an HTML report, in the order of their calls.
@@ -24,7 +26,7 @@ func drawnOutcomes(t *testing.T, report string) string {
 	if err := json.NewDecoder(data).Decode(&drawn); err != nil {
 		t.Fatal(err)
 	}
-	return strings.Join(mapSlice(drawn.Ops, func(b bar) string { return b.Outcome }), " ")
+	return strings.Join(algo.Map(drawn.Ops, func(b bar) string { return b.Outcome }), " ")
 }
 
 func TestTimeoutsAreDrawnAsPending(t *testing.T) {

@@ -55,7 +55,7 @@ func TestMalformedHistoriesPanic(t *testing.T) {
 // engineAlone checks a history without the first try, which decides all small ones.
 func engineAlone(t *testing.T, m Model, ops []Operation) (ok bool, witness []int32) {
 	p := partition{ops: ops}
-	if err := p.decideWithEngine(t.Context(), &m, false); err != nil {
+	if err := p.decideWithEngine(t.Context(), &m, false, anyOperation); err != nil {
 		t.Fatal(err)
 	}
 	return p.result.Kind == spec.Consistent, p.result.Witness
