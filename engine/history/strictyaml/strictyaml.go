@@ -234,7 +234,7 @@ func (f *File) syntax(err error) error {
 	return f.Errorf(line, 0, "not valid YAML: %s%s", msg, QuoteHint)
 }
 
-// find returns where re first matches in a line, trying the lines at and next
+// find returns where the first group of re matches in a line, trying the lines at and next
 // to near first (0: all lines), or 0.
 func (f *File) find(re *regexp.Regexp, near int) (line, col int) {
 	lines := strings.Split(string(f.Data), "\n")
@@ -247,10 +247,7 @@ func (f *File) find(re *regexp.Regexp, near int) (line, col int) {
 			continue
 		}
 		if at := re.FindStringSubmatchIndex(lines[l-1]); at != nil {
-			if len(at) > 3 && at[2] >= 0 {
-				return l, 1 + len([]rune(lines[l-1][:at[2]]))
-			}
-			return l, 0
+			return l, 1 + len([]rune(lines[l-1][:at[2]]))
 		}
 	}
 	return 0, 0

@@ -49,10 +49,7 @@ func distance(a, b string) int {
 	for i := range s {
 		row[0] = i + 1
 		for j := range t {
-			cost := 1
-			if s[i] == t[j] {
-				cost = 0
-			}
+			cost := algo.OneIf(s[i] != t[j])
 			row[j+1] = min(last[j+1]+1, row[j]+1, last[j]+cost)
 			if i > 0 && j > 0 && s[i] == t[j-1] && s[i-1] == t[j] {
 				row[j+1] = min(row[j+1], before[j-1]+1)
