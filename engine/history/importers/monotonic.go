@@ -70,7 +70,7 @@ func (o *Options) keepsIncAndRead() bool {
 // showsMonotonic reports whether ev is the call of a read with a value like {0 nil, 1 nil}, or the :ok of an
 // increment with a value like {0 5}.
 func showsMonotonic(ev *event) bool {
-	if kind := ev.value.Kind(); kind != history.KindMap && kind != history.KindObject {
+	if !isMap(ev.value) {
 		return false
 	}
 	rows, ok := rowsByNumber(ev.value)

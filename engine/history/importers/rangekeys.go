@@ -135,14 +135,10 @@ func collectKeyUses(h *history.Raw, statements bool) (uses []*keyUse) {
 		if text == "" {
 			return
 		}
-		isScanned := isScan(verb) || statements && verb == "read"
 		isObject := strings.HasPrefix(text, "{") && !strings.HasPrefix(text, taggedValue)
 		isMap := strings.HasPrefix(text, taggedValue+`map"`) // of EDN, whose keys are keywords
-		isScanned = isScanned && (isObject || isMap)
-		known := byText[0]
-		if isScanned {
-			known = byText[1]
-		}
+		isScanned := (isScan(verb) || statements && verb == "read") && (isObject || isMap)
+		known := byText[algo.OneIf(isScanned)]
 		use := known[text]
 		if use == nil {
 			use = &keyUse{key: history.ParseLabel(text), op: i, verb: verb, isScanned: isScanned}
@@ -289,9 +285,7 @@ func (s *keySurvey) foreignBound(keyRange history.Value) history.Value {
 // isRange reports whether a value is an object with no fields but those of a range.
 func isRange(v history.Value) bool {
 	members, isObject := v.Members()
-	return isObject && !slices.ContainsFunc(members, func(m history.Member) bool {
-		return !slices.Contains(rangeFields, fName(m.Key))
-	})
+	return isObject && algo.All(members, func(m history.Member) bool { return slices.Contains(rangeFields, fName(m.Key)) })
 }
 
 // hasBounds reports whether a value is an object with a field that bounds a range.

@@ -532,14 +532,12 @@ func (r *tableReader) operation(row *tableRow) error {
 	if op.Invoke, op.Return, hasReturn, err = r.span(row); err != nil {
 		return err
 	}
-	k, named, err := r.outcome(row, "outcome")
+	k, named, err := r.outcome(row)
 	if err != nil {
 		return err
 	}
 	switch {
-	case !named && hasReturn:
-		k = evOK
-	case !named:
+	case !named && !hasReturn:
 		k = evInfo
 	case k != evInfo && !hasReturn:
 		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", k.outcome())
@@ -622,12 +620,10 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 			return 0, 0, false, err
 		}
 	}
-	hasLatencies := r.m.columns["took"] != nil
-	if hasLatencies {
+	if r.m.columns["took"] != nil {
 		r.timestamps = append(r.timestamps, cmp.Or(at[0], at[1])) // only one of the two is mapped
 	}
 	switch {
-	case !hasLatencies:
 	case has[0] && has[2]:
 		at[1], has[1] = at[0]+at[2], true
 	case has[1] && has[2]:
@@ -657,7 +653,7 @@ func (r *tableReader) checkSpans() error {
 		}
 	}
 	if 2*backwards > answered {
-		return r.fail(cell{line: int(r.x.h.Origins[first].Line)}, "return",
+		return r.failAt(r.x.h, first, "return",
 			"the operation returns at %d ns, before its call, as do most operations; if the column is a latency, "+
 				"map it with took=. Only if the clock stepped back, set --clock-error to the size of that step; "+
 				"it hides violations that are shorter", r.x.h.Return(first))
@@ -665,7 +661,7 @@ func (r *tableReader) checkSpans() error {
 	// No clock steps back to 0 or -1, so --clock-error would be the wrong remedy.
 	if first >= 0 && r.x.h.Return(first) <= 0 && r.x.h.Invoke(first) > 0 && r.m.columns["return"] != nil {
 		unit, _ := r.m.unit("return")
-		return r.fail(cell{line: int(r.x.h.Origins[first].Line)}, "return", "the operation returns at %d, before its "+
+		return r.failAt(r.x.h, first, "return", "the operation returns at %d, before its "+
 			"call; if that means that it never returned, add pending=%[1]d to the mapping", r.x.h.Return(first)/unit)
 	}
 	return r.checkStill(answered, still)
@@ -718,17 +714,17 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 	return r.readRequest(row, op)
 }
 
-// outcome reads a word for an outcome; named is false where there is none.
-func (r *tableReader) outcome(row *tableRow, name string) (k kind, named bool, err error) {
-	c, err := r.get(row, name)
-	if err != nil || r.m.columns[name] == nil && c.text == "" { // with pair=, a status needs no column
-		return 0, false, err
+// outcome reads a word for an outcome; where there is none, k is evOK and named is false.
+func (r *tableReader) outcome(row *tableRow) (k kind, named bool, err error) {
+	c, err := r.get(row, "outcome")
+	if err != nil || r.m.columns["outcome"] == nil && c.text == "" { // with pair=, a status needs no column
+		return evOK, false, err
 	}
 	if word := r.m.outcomeWord(c.text); word != "" {
 		return kinds[word], true, nil
 	}
 	if c.text == "" || c.v == history.Null {
-		return 0, false, nil
+		return evOK, false, nil
 	}
-	return 0, false, r.unmappedStatus(c, name)
+	return 0, false, r.unmappedStatus(c)
 }

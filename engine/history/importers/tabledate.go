@@ -57,7 +57,6 @@ const firstYear, lastYear = 1700, 2250
 // without a zone is taken as UTC.
 func parseDate(text string) (ns int64, way, problem string) {
 	text = weekday().ReplaceAllString(afterDate().ReplaceAllString(text, ""), "")
-	var t time.Time
 	if m := dateForm().FindStringSubmatch(text); m != nil {
 		var y, mon, d int
 		if y, mon, d, problem = dateOf(m); problem != "" {
@@ -77,8 +76,7 @@ func parseDate(text string) (ns int64, way, problem string) {
 		return since, wayOfDay, ""
 	}
 	for _, layout := range namedMonths {
-		var err error
-		if t, err = time.Parse(layout, text); err == nil {
+		if t, err := time.Parse(layout, text); err == nil {
 			way = wayLocal
 			if zone, offset := t.Zone(); strings.Contains(layout, "-0700") || zone == "GMT" || strings.Contains(layout, "MST") && zone == "UTC" {
 				way = wayDate

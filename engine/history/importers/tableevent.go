@@ -104,10 +104,7 @@ func (r *tableReader) completion(row *tableRow, c cell, what string) (kind, erro
 	case "":
 		return 0, r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=, or with skip= if the row is no event", orNone(c.text))
 	case "end":
-		k, named, err := r.outcome(row, "outcome")
-		if err == nil && !named {
-			k = evOK
-		}
+		k, _, err := r.outcome(row)
 		return k, err
 	}
 	return kinds[what], nil

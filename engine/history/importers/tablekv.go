@@ -10,6 +10,7 @@ package importers
 
 import (
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 )
 
@@ -160,7 +161,8 @@ func (r *tableReader) translateForKV(h *history.Raw, i int, verb string, op *raw
 // checkExpectedValues refuses a log in which the first input column of the updates is evidently not the expected
 // old value: no successful update expected a value that any row wrote or read. updates are indexes in h.
 func (r *tableReader) checkExpectedValues(h *history.Raw, updates []int) error {
-	if len(updates) == 0 {
+	successful := algo.Filter(updates, func(i int) bool { return h.Outcome(i) == history.OK && h.Out(i) != history.False })
+	if len(successful) == 0 {
 		return nil
 	}
 	values := map[history.Value]bool{}
@@ -172,22 +174,12 @@ func (r *tableReader) checkExpectedValues(h *history.Raw, updates []int) error {
 			values[h.Out(i)] = true
 		}
 	}
-	first := -1
-	for _, i := range updates {
-		if h.Outcome(i) != history.OK || h.Out(i) == history.False {
-			continue
-		}
+	for _, i := range successful {
 		if pair, _ := h.In(i).Elems(); values[pair[0]] {
 			return nil
 		}
-		if first < 0 {
-			first = i
-		}
 	}
-	if first < 0 {
-		return nil
-	}
-	return r.failAt(h, first, "in", "the expected values of the updates match no value that was written or read; if "+
+	return r.failAt(h, successful[0], "in", "the expected values of the updates match no value that was written or read; if "+
 		"the first column is the expected value, add op.update=cas, and if one is a version, use --model versioned-kv")
 }
 

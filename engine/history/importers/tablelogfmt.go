@@ -128,9 +128,6 @@ func (s *source) logfmtRows(visit func(*tableRow) error) error {
 
 // warnOfCutValues warns of each field that the mapping reads without the words that follow it.
 func (r *tableReader) warnOfCutValues() {
-	if len(r.src.looseWords) == 0 {
-		return
-	}
 	paths := r.m.paths(func(name string) []column { return r.m.columns[name] })
 	isMapped := func(name string) bool {
 		return slices.ContainsFunc(paths, func(path string) bool { return strings.HasPrefix(path+".", name+".") })

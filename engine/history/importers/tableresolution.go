@@ -242,7 +242,7 @@ func (r *tableReader) delayOverlappingCalls(rows []int32) error {
 		if !sharesTimes {
 			delay := max(free-recorded.call, 0)
 			if delay > r.rep.Resolution+rounding+r.clockError {
-				return r.fail(cell{line: int(h.Origins[i].Line)}, "took", "this call overlaps earlier calls of its "+
+				return r.failAt(h, i, "took", "this call overlaps earlier calls of its "+
 					"process by %v, which is more than the resolution of the times explains; check the unit of the "+
 					"latencies, or use --async if the client is asynchronous, or --clock-error if its clock stepped back",
 					time.Duration(delay))

@@ -35,7 +35,6 @@ func ReadSample(path string, o Options) (*Sample, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer src.close()
 	var unused []column
 	if m, _ := o.Mapping(); m != nil { // it may be incomplete
 		src.layout = m.layout

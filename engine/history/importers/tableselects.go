@@ -32,9 +32,7 @@ func (r *tableReader) surveyWrites(h *history.Raw) loggedWrites {
 	severalColumns := len(r.m.columns["in"]) > 1
 	for i := range h.Len() {
 		f := h.F(i)
-		if f == "append" || f == "add" {
-			w.accumulates = true
-		}
+		w.accumulates = w.accumulates || f == "append" || f == "add"
 		if !writesValue(f) {
 			continue
 		}

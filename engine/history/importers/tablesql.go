@@ -178,11 +178,6 @@ func (s *session) autocommit() {
 	s.unassigned = nil
 }
 
-// refuse returns an error about row i.
-func (s *session) refuse(i int, format string, args ...any) error {
-	return s.reader.fail(cell{line: int(s.reader.x.h.Origins[i].Line)}, "f", format, args...)
-}
-
 // addRow adds row i to its attempt. A "setting", such as SET TRANSACTION, is skipped.
 func (s *session) addRow(i int) error {
 	id := s.reader.txns.rows[i].id
@@ -191,7 +186,7 @@ func (s *session) addRow(i int) error {
 	case f == "setting":
 		return nil
 	case id == history.Absent && !s.named && (f == "begin" || endsTransaction(f)):
-		return s.refuse(i, "this %s names neither a transaction nor a process", f)
+		return s.reader.failAt(s.reader.x.h, i, "f", "this %s names neither a transaction nor a process", f)
 	case f == "begin":
 		s.autocommit()
 		s.start(id, i).begun = true
@@ -214,6 +209,7 @@ func (s *session) addRow(i int) error {
 // statement f. The result is nil if the row stays unassigned, or is a commit or rollback with no open attempt to
 // end.
 func (s *session) attemptOf(i int, id history.Value, f string) (*attempt, error) {
+	h := s.reader.x.h
 	a := s.latest[id]
 	open := s.current != nil && s.current.end == "" && s.named
 	switch {
@@ -224,8 +220,8 @@ func (s *session) attemptOf(i int, id history.Value, f string) (*attempt, error)
 		return nil, nil
 	case id == history.Absent && s.unassigned != nil:
 		if s.usesBegin {
-			return nil, s.refuse(i, "this %s follows statements without a begin, which may have committed by "+
-				"themselves; add the begin, or remove this row", f)
+			return nil, s.reader.failAt(h, i, "f", "this %s follows statements without a begin, which may have "+
+				"committed by themselves; add the begin, or remove this row", f)
 		}
 		a = s.start(id, s.unassigned...)
 		s.unassigned = nil
@@ -245,7 +241,6 @@ func (s *session) attemptOf(i int, id history.Value, f string) (*attempt, error)
 		return a, nil
 	}
 	s.autocommit()
-	h := s.reader.x.h
 	switch {
 	case a == nil && id == history.Absent:
 		return nil, nil
@@ -257,8 +252,8 @@ func (s *session) attemptOf(i int, id history.Value, f string) (*attempt, error)
 		a.commitInDoubt = a.commitInDoubt || a.end == "commit" && f == "commit" && h.Outcome(i) != history.Fail
 		return nil, nil
 	case a.end == "commit" && h.Outcome(a.rows[len(a.rows)-1]) == history.OK:
-		return nil, s.refuse(a.rows[len(a.rows)-1], "the transaction has more rows after this commit; start the next "+
-			"with a begin, or give it an id of its own")
+		return nil, s.reader.failAt(h, a.rows[len(a.rows)-1], "f", "the transaction has more rows after this commit; "+
+			"start the next with a begin, or give it an id of its own")
 	}
 	return s.start(id), nil // a retry under the same id
 }

@@ -154,14 +154,13 @@ func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) er
 	return nil
 }
 
-// unmappedStatus returns the error for the status in c, which the mapping assigns to no outcome. name is the
-// mapping's name for the column.
-func (r *tableReader) unmappedStatus(c cell, name string) error {
+// unmappedStatus returns the error for the status in c, which the mapping assigns to no outcome.
+func (r *tableReader) unmappedStatus(c cell) error {
 	if r.meaningOfStatus(c.text) != history.ResultOther {
-		return r.fail(c, name, "%s is not an outcome; add it to ok= if it is the store's answer about the key, "+
+		return r.fail(c, "outcome", "%s is not an outcome; add it to ok= if it is the store's answer about the key, "+
 			"so that it is checked", orNone(c.text))
 	}
-	return r.fail(c, name, "%s is not an outcome; map it with ok= if the store answered, refused= if its answer was "+
+	return r.fail(c, "outcome", "%s is not an outcome; map it with ok= if the store answered, refused= if its answer was "+
 		"no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
 		orNone(c.text))
 }

@@ -86,7 +86,7 @@ func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err e
 	switch {
 	case name == "return" && way == wayNumber && n >= endless:
 		return 0, false, nil
-	case problem == "" && (n >= endless || name == "took" && way != wayNumber && way != wayDuration && way != wayOfDay):
+	case problem == "" && (n >= endless || name == "took" && isDate(way)):
 		problem = notATime
 	case problem == "" && name == "took" && n < 0:
 		problem = "is a negative duration"
@@ -230,12 +230,7 @@ func (k *tableClock) number(c cell, m []string, unit int64) (ns int64, way, prob
 	if len(m[2]) > 400 || len(m[4]) > 400 {
 		return 0, "", notATime
 	}
-	x, _ := new(big.Rat).SetString(m[1] + m[2] + "." + m[4] + "0")
-	power := new(big.Rat).SetInt(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(max(exponent, -exponent))), nil))
-	if exponent < 0 {
-		power.Inv(power)
-	}
-	x.Mul(x, power)
+	x, _ := new(big.Rat).SetString(m[1] + m[2] + "." + m[4] + "0e" + strconv.Itoa(exponent))
 	k.fraction = !x.IsInt()
 	if digits := len(strings.Trim(m[2]+m[4], "0")); m[5] != "" && digits <= 6 && exponent-len(m[4]) > 0 {
 		k.short = c

@@ -181,7 +181,7 @@ func (r *tableReader) checkRowKeys() error {
 			if row.Enter() {
 				key := row.Value()
 				if name, _ := key.Str(); name != "" && keys[name] && !keys[key.Label()] {
-					return r.fail(cell{line: int(h.Origins[i].Line)}, "out", "this scan returned the key %s, but "+
+					return r.failAt(h, i, "out", "this scan returned the key %s, but "+
 						"other statements have the key %s; write both alike", key.Text(), name)
 				}
 			}

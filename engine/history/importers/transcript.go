@@ -221,8 +221,6 @@ func (f *WrittenFile) noteStatements(r *tableReader, rows *intervals) {
 	f.Statements = map[int32][]int32{}
 	for _, a := range r.txns.attempts {
 		lines := algo.Map(a.rows, func(row int) int32 { return rows.h.Origins[row].Line })
-		if len(lines) > 0 {
-			f.Statements[lines[0]] = lines
-		}
+		f.Statements[lines[0]] = lines
 	}
 }

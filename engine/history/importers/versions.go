@@ -53,9 +53,8 @@ func (b *builder) looksVersioned() bool {
 		_, isInt := p.key.Value().Int64()
 		kind := b.src.resolve(ev.f).kind
 		switch {
-		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK):
-			b.notVersioned = true
-		case ev.kind == evInvoke && kind.Finds() && p.value != history.NullLiteral,
+		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK),
+			ev.kind == evInvoke && kind.Finds() && p.value != history.NullLiteral,
 			ev.kind == evInvoke && kind == opname.Cas && !split(p.value).ok:
 			b.notVersioned = true
 		}

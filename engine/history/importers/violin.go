@@ -47,8 +47,8 @@ type violin struct {
 	src    *source
 	model  string
 	added  map[string]bool
-	called perProcess[uint8]                // the operation in flight of each process, in violinNames
-	taken  map[history.Value]*history.Value // what the removals in flight say that they remove
+	called perProcess[uint8]               // the operation in flight of each process, in violinNames
+	taken  map[history.Value]history.Value // what the removals in flight say that they remove
 	events eventList
 	seen   violinSpellings
 }
@@ -65,7 +65,7 @@ type violinSpellings struct {
 // readViolin reads violin's and LiMo's queue and stack logs. The number in
 // brackets is the process; most logs use a new one for each operation.
 func readViolin(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	v := &violin{src: src, added: map[string]bool{}, taken: map[history.Value]*history.Value{}}
+	v := &violin{src: src, added: map[string]bool{}, taken: map[history.Value]history.Value{}}
 	if err := src.lines(v.scan); err != nil {
 		return nil, err
 	}
@@ -188,8 +188,7 @@ func (v *violin) call(ev *event, text string) error {
 		ev.value = violinValue(arg).Literal()
 		note(&v.seen.add, ev.line)
 	case arg != "":
-		value := v.removed(arg, ev.line)
-		v.taken[ev.process] = &value
+		v.taken[ev.process] = v.removed(arg, ev.line)
 	}
 	v.called.set(ev.process, uint8(slices.Index(violinNames, f)))
 	return nil
@@ -208,7 +207,7 @@ func (v *violin) removed(text string, line int32) history.Value {
 func (v *violin) ret(ev *event, text string) error {
 	ev.kind, ev.f = evOK, violinNames[v.called.get(ev.process)]
 	v.called.set(ev.process, 0)
-	taken := v.taken[ev.process]
+	taken, isNamed := v.taken[ev.process]
 	delete(v.taken, ev.process)
 	switch {
 	case opname.KindOf(ev.f).Stores() && (text == "" || text == "true" || text == "ok"):
@@ -219,10 +218,10 @@ func (v *violin) ret(ev *event, text string) error {
 		// build says that nothing was called
 	case text != "":
 		ev.value = v.removed(text, ev.line).Literal()
-		if taken != nil && taken.Literal() != ev.value {
+		if isNamed && taken.Literal() != ev.value {
 			return v.src.errorOn(ev.line, "%s: the call of this %s names %s, and it returned %s", ev.who(), ev.f, taken.Label(), label(ev.value))
 		}
-	case taken != nil:
+	case isNamed:
 		ev.value = taken.Literal()
 	default:
 		if ev.value = history.NullLiteral; v.seen.add > 0 {
