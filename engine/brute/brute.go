@@ -175,15 +175,14 @@ func (s *searcher) spent() bool { return s.limit > 0 && len(s.seen) >= s.limit }
 // place reports whether the operations of placed can be followed by others
 // until every required one is placed. s.order then holds them all.
 func (s *searcher) place(placed uint32) bool {
-	conditions := s.level
-	if !conditions.Admits(s.view, s.order) {
+	if !s.level.Admits(s.view, s.order) {
 		return false
 	}
 	if s.required&^placed == 0 {
 		return true
 	}
 	here := s.config(placed)
-	if conditions.HasConditions() { // these depend on the whole order so far, so no configuration repeats
+	if s.level.HasConditions() { // these depend on the whole order so far, so no configuration repeats
 		here = uint64(len(s.seen))
 	}
 	if _, ok := s.seen[here]; ok || s.spent() {

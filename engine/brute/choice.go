@@ -221,7 +221,7 @@ func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool, reads 
 	return c.sawLast(func(a, b int32) bool {
 		w, looked := c.saw[b]
 		return looked && w == a || hinted.Has(a, b) ||
-			has("monotonic-writes") && c.sessionWrites(a, b) || has("writes-follow-reads") && c.followsRead(a, b)
+			has("monotonic-writes") && c.session.Has(a, b) || has("writes-follow-reads") && c.followsRead(a, b)
 	}, func(x int32) (writes []int32) {
 		if has("read-your-writes") {
 			writes = c.past(x, c.session) // the earlier writes of the process
@@ -250,11 +250,6 @@ func (c *choice) ownReads(x int32) (writes []int32) {
 		}
 	}
 	return writes
-}
-
-// sessionWrites is what monotonic-writes orders.
-func (c *choice) sessionWrites(a, b int32) bool {
-	return slices.Contains(c.happened, a) && slices.Contains(c.happened, b) && c.session.Has(a, b)
 }
 
 // followsRead is what writes-follow-reads orders: b's process saw a before it

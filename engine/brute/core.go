@@ -88,31 +88,26 @@ func oneKey(s *spec.Subject, ops []int32) (whole *spec.Subject, within []int32, 
 	if len(ops) == 0 {
 		return nil, nil, errors.New("there are no operations")
 	}
-	at := map[int32]int32{}
 	var keep []int32
 	for x, k := range s.View.Key {
 		if k == s.View.Key[ops[0]] {
-			at[int32(x)] = int32(len(keep))
 			keep = append(keep, int32(x))
 		}
 	}
 	for _, x := range ops {
-		i, ok := at[x]
+		i, ok := slices.BinarySearch(keep, x)
 		if !ok && registerLike(s) {
 			return s, ops, nil
 		}
 		if !ok {
 			return nil, nil, fmt.Errorf("operation %d has a different key", x)
 		}
-		within = append(within, i)
+		within = append(within, int32(i))
 	}
 	sub := *s
 	sub.View = s.View.Slice(keep)
 	return &sub, within, nil
 }
-
-// element is what ops hold of one element.
-type element struct{ adds, takes int }
 
 // closed checks the first condition.
 func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32) bool) error {
@@ -147,18 +142,17 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 	case !ok:
 		return errors.New("the elements of this container may depend on each other")
 	}
-	of := map[int32]*element{}
+	change := map[spec.AccessKind]int{spec.AccessAdd: 1, spec.AccessTake: -1}
+	surplus := map[int32]int{} // by element of ops: how often they add it, less how often they take it
 	for _, x := range ops {
 		if v := a.Value[x]; v >= 0 {
-			if of[v] == nil {
-				of[v] = &element{}
-			}
-			of[v].count(a.Kind[x])
+			surplus[v] += change[a.Kind[x]]
 		}
 	}
 	var inside, outside []int32 // takes without an answer
 	for x, kind := range a.Kind {
-		op, e := int32(x), of[a.Value[x]]
+		op := int32(x)
+		left, isOfOps := surplus[a.Value[x]]
 		switch {
 		case s.View.Key[x] != s.View.Key[0] || kind == spec.AccessOther || kind == spec.AccessUnknown && !s.View.Info[x]:
 			return fmt.Errorf("operation %d may do anything", x)
@@ -166,16 +160,16 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 			inside = append(inside, op)
 		case kind == spec.AccessUnknown:
 			outside = append(outside, op)
-		case e == nil || in[op] || kind == spec.AccessPeek:
-		case kind == spec.AccessTake && e.takes > e.adds:
+		case !isOfOps || in[op] || kind == spec.AccessPeek:
+		case kind == spec.AccessTake && left < 0:
 			// What is taken more often than it was added convicts by that alone.
 		default:
 			return fmt.Errorf("operation %d adds or takes an element of the counterexample and is left out", x)
 		}
 	}
 	open := 0 // elements that nobody took for sure
-	for _, e := range of {
-		open += max(0, e.adds-e.takes)
+	for _, left := range surplus {
+		open += max(0, left)
 	}
 	if open == 0 || len(outside) == 0 {
 		return nil
@@ -202,15 +196,6 @@ func returnsStranger(a *spec.Accesses, x int32) bool {
 		}
 	}
 	return !known[a.Value[x]] || slices.ContainsFunc(a.List[x], func(element int32) bool { return !known[element] })
-}
-
-func (e *element) count(kind spec.AccessKind) {
-	switch kind {
-	case spec.AccessAdd:
-		e.adds++
-	case spec.AccessTake:
-		e.takes++
-	}
 }
 
 // spared checks that the takes without an answer that are left out could do no

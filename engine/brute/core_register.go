@@ -104,14 +104,13 @@ func (s *texts) piece(x int32) (string, bool) {
 
 // unroll adds to what is found what appends that left it may have found.
 func (s *texts) unroll(found map[held]bool) {
-	var todo []held
+	todo := slices.Collect(maps.Keys(found))
 	add := func(h held) {
 		if !found[h] {
 			found[h] = true
 			todo = append(todo, h)
 		}
 	}
-	todo = slices.AppendSeq(todo, maps.Keys(found))
 	for ; len(todo) > 0 && len(s.appends) > 0; todo = todo[1:] {
 		text, _ := s.ap.Text(todo[0].value)
 		for _, x := range s.appends {

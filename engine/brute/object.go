@@ -3,7 +3,6 @@ package brute
 import (
 	"encoding/binary"
 	"slices"
-	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -112,8 +111,7 @@ func (p *pasts) age(state, op int32) int32 {
 // then is h followed by one more version.
 func (p *pasts) then(h past, version int32) past {
 	if p.versions > p.view.N { // no version ever expires, so their order does not matter
-		sorted := slices.Clone(h)
-		sort.Slice(sorted, func(i, j int) bool { return sorted[i] < sorted[j] })
+		sorted := slices.Sorted(slices.Values(h))
 		return append(slices.Compact(sorted), version)
 	}
 	longer := append(slices.Clone(h), version)
@@ -122,8 +120,8 @@ func (p *pasts) then(h past, version int32) past {
 
 // number gives a set of pasts its number, whatever its order and repetitions.
 func (p *pasts) number(set []past) int32 {
-	sort.Slice(set, func(i, j int) bool { return slices.Compare(set[i], set[j]) < 0 })
-	set = slices.CompactFunc(set, func(a, b past) bool { return slices.Equal(a, b) })
+	slices.SortFunc(set, slices.Compare)
+	set = slices.CompactFunc(set, slices.Equal)
 	var key []byte
 	for _, h := range set {
 		for _, n := range append(past{int32(len(h))}, h...) { // the length first: no two sets share a text

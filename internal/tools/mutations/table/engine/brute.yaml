@@ -22,8 +22,8 @@
 
 - rule: A core holds all that is done to its elements.
   file: core.go
-  old: 'case e == nil || in[op] || kind == spec.AccessPeek:'
-  new: 'case true:'
+  old: 'case !isOfOps || in[op] || kind == spec.AccessPeek:'
+  new: 'case !isOfOps || true:'
   test: TestCoreIsLeast
   package: engine/solver/paths
 
