@@ -33,8 +33,7 @@ type chaosReader struct {
 	src      *source
 	events   eventList
 	start    time.Time
-	dumped   history.Value // the state before all operations
-	invoked  bool
+	dumped   history.Value                 // the state before all operations
 	cases    map[chaosCase]bool            // what the calls are of
 	calls    map[history.Value]*chaosAsked // the operation in flight of each process
 }
@@ -109,7 +108,6 @@ func (r *chaosReader) line(es []entry, at int) error {
 	ev := event{kind: evInfo, line: r.src.line(at)}
 	action, data := "", history.Absent
 	for _, e := range es {
-		var err error
 		switch e.key {
 		case "action":
 			if action, _ = e.value.Str(); action == "call" { // as chaos itself writes it
@@ -118,12 +116,11 @@ func (r *chaosReader) line(es []entry, at int) error {
 		case "proc":
 			ev.process = e.value
 		case "time":
-			err = r.time(&ev, e)
+			if err := r.time(&ev, e); err != nil {
+				return err
+			}
 		case "data":
 			data = e.val()
-		}
-		if err != nil {
-			return err
 		}
 	}
 	switch {
@@ -149,12 +146,11 @@ func (r *chaosReader) time(ev *event, e entry) error {
 	s, _ := e.val().Str()
 	t, err := time.Parse(time.RFC3339Nano, s)
 	if err != nil {
-		if ns, _, problem := parseDate(s); problem == "" {
-			t, err = time.Unix(0, ns), nil
+		ns, _, problem := parseDate(s)
+		if problem != "" {
+			return r.src.errorAt(e.at, "%q must be a time such as 2020-05-13T10:57:38.07Z, got %s", e.key, orNone(e.src))
 		}
-	}
-	if err != nil {
-		return r.src.errorAt(e.at, "%q must be a time such as 2020-05-13T10:57:38.07Z, got %s", e.key, orNone(e.src))
+		t = time.Unix(0, ns)
 	}
 	if r.start.IsZero() {
 		r.start = t
@@ -170,14 +166,14 @@ func (r *chaosReader) time(ev *event, e entry) error {
 // state makes a note of what is no operation.
 func (r *chaosReader) state(ev *event, action string, data history.Value) {
 	ev.process, ev.f, ev.value = history.Keyword(action), action, data.Literal()
-	if !r.invoked && action == "dump" {
+	if len(r.cases) == 0 && action == "dump" {
 		r.dumped = data
 	}
 }
 
 // chaosOps are the operations of a case, by op.
 var chaosOps = map[chaosCase][]string{
-	chaosRegister: {"read", "write"}, chaosFlagRegister: {"read", "write"}, chaosCasRegister: {"read", "write", "cas"},
+	chaosRegister: {"read", "write", "cas"}, chaosFlagRegister: {"read", "write"}, chaosCasRegister: {"read", "write", "cas"},
 	chaosKV: {"get", "put", "delete"}, chaosBank: {"read", "transfer"},
 }
 
@@ -209,15 +205,12 @@ func chaosCaseOf(data history.Value) (of chaosCase, f string) {
 		of = chaosRegister
 	}
 	names := chaosOps[of]
-	if name, ok := op.Str(); ok && of == chaosRegister && (name == "read" || name == "write" || name == "cas") {
+	if name, ok := op.Str(); ok && of == chaosRegister && slices.Contains(names, name) {
 		return of, name
 	}
 	n, ok := op.Int64()
 	if flag && op == history.True {
 		n = 1
-	}
-	if of == chaosRegister && n == 2 {
-		return of, "cas"
 	}
 	if !ok && !flag || n < 0 || n >= int64(len(names)) {
 		return chaosOther, "call"
@@ -235,7 +228,6 @@ func chaosHeld(v history.Value) history.Value {
 
 // call reads a request.
 func (r *chaosReader) call(ev *event, data history.Value) {
-	r.invoked = true
 	asked := &chaosAsked{}
 	asked.of, asked.f = chaosCaseOf(data)
 	r.cases[asked.of] = true

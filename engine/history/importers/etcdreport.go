@@ -321,9 +321,7 @@ func etcdResponse(op *rawOp, out history.Value) (why string) {
 		op.Hints = append(op.Hints, history.Hint{Name: "revision", Value: revision})
 	}
 	op.Out, why = etcdAnswer(op, out)
-	if why == "" {
-		op.Out = with(op.Out, "revision", revision)
-	}
+	op.Out = with(op.Out, "revision", revision)
 	return why
 }
 
