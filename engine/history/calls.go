@@ -84,6 +84,7 @@ func (p *processes) codeOf(number int) int32 {
 			return int32(number)
 		}
 		p.number, p.near = make([]int, p.count, p.count+1), make([]int32, p.count)
+		p.far = map[int]int32{}
 		for c := range p.number {
 			p.number[c], p.near[c] = c, int32(c)+1
 		}
@@ -99,14 +100,10 @@ func (p *processes) codeOf(number int) int32 {
 	c := int32(p.count)
 	p.count++
 	p.number = append(p.number, number)
-	switch {
-	case number >= 0 && number < max(len(p.near), 2*p.count+64):
+	if number >= 0 && number < max(len(p.near), 2*p.count+64) {
 		p.near = grown(p.near, max(number+1, len(p.near)), 0)
 		p.near[number] = c + 1
-	default:
-		if p.far == nil {
-			p.far = map[int]int32{}
-		}
+	} else {
 		p.far[number] = c
 	}
 	return c

@@ -182,11 +182,6 @@ func (c *Clock) Interval(i int) (earliestCall, latestReturn int64) {
 	return c.OfTimes().widen(i, c.invoke[i], c.returned[i])
 }
 
-// bounds is Interval on the scale of CallTime and ReturnTime.
-func (c *Clock) bounds(i int) (earliestCall, latestReturn int64) {
-	return c.widen(i, c.CallTime(i), c.ReturnTime(i))
-}
-
 // widen moves the call and the return of operation i apart, by its share of the clock error.
 func (c *Clock) widen(i int, call, ret int64) (int64, int64) {
 	// One error for all is the difference between two clocks, so a return and a later call each take half of it.
@@ -199,13 +194,13 @@ func (c *Clock) widen(i int, call, ret int64) (int64, int64) {
 	return call - before, min(ret, Never-after) + after
 }
 
-// Ranks returns the Bounds of operation i as numbers that include the rule for ties: a returned before b was called
-// if the ret of a is less than the call of b. The call is first moved back by early.
+// Ranks returns the Interval of operation i, on the scale of CallTime, as numbers that include the rule for ties: a
+// returned before b was called if the ret of a is less than the call of b. The call is first moved back by early.
 //
 // Each instant has several ranks. Under TiesPrecede, the returns of operations that took some time come first (0), then
 // the operations that took none (1), and then the other calls (2).
 func (c *Clock) Ranks(i int, early int64) (call, ret int64) {
-	call, ret = c.bounds(i)
+	call, ret = c.widen(i, c.CallTime(i), c.ReturnTime(i))
 	call = firstRank(max(call, math.MinInt64+max(early, 0)) - early)
 	ret = firstRank(ret)
 	switch {

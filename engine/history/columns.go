@@ -3,9 +3,9 @@ package history
 import (
 	"fmt"
 	"strconv"
-	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Column holds one hint of all operations of a View, by type. A null hint counts as missing. Unusable returns a
@@ -191,11 +191,9 @@ func (c *Column) Text(i int32) (string, bool) {
 	case KindArray:
 		return fmt.Sprint(c.lists[c.num[i]]), true
 	}
-	var members []string
-	for _, name := range algo.SortedKeys(c.objects[c.num[i]]) {
-		members = append(members, fmt.Sprintf("%s:%d", name, c.objects[c.num[i]][name]))
-	}
-	return "{" + strings.Join(members, " ") + "}", true
+	object := c.objects[c.num[i]]
+	member := func(name string) string { return fmt.Sprintf("%s:%d", name, object[name]) }
+	return "{" + phrase.Join(algo.SortedKeys(object), " ", member) + "}", true
 }
 
 // Has reports whether operation i holds anything that an oracle can use.
@@ -218,10 +216,7 @@ func (c *Column) Unusable(i int32) (Value, bool) {
 // slice returns the column of the operations keep.
 func (c *Column) slice(keep []int32) *Column {
 	d := *c
-	d.kind, d.num = make([]Kind, len(keep)), make([]int64, len(keep))
-	for j, i := range keep {
-		d.kind[j], d.num[j] = c.kind[i], c.num[i]
-	}
+	d.kind, d.num = pick(c.kind, keep), pick(c.num, keep)
 	if c.recorded != nil {
 		d.recorded = c.recorded.slice(keep)
 	}

@@ -45,9 +45,6 @@ func Readable(text string) string {
 		}
 		at = end
 	}
-	if done == 0 {
-		return text
-	}
 	return string(out) + text[done:]
 }
 

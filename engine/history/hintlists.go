@@ -37,11 +37,10 @@ func (l *hintLists) each(i int, visit func(name string, v Value)) {
 	}
 	for k := int(l.first[i]) - 1; ; k++ {
 		code := l.name[k]
+		visit(l.names.names[max(code, ^code)], l.value.At(k))
 		if code < 0 {
-			visit(l.names.names[^code], l.value.At(k))
 			return
 		}
-		visit(l.names.names[code], l.value.At(k))
 	}
 }
 

@@ -80,13 +80,19 @@ func newNativeReader(path string, room int) *nativeReader {
 	room = max(room, 0)
 	h := NewRaw(room)
 	h.Path, h.Format, h.Origins = path, "native", make([]Origin, 0, room)
-	return &nativeReader{h: h, early: map[int64]*record{}}
+	return &nativeReader{
+		h:         h,
+		keys:      valueIndex{all: map[Value]int{}},
+		processes: valueIndex{all: map[Value]int{}},
+		byID:      places{table: map[int64]int32{}},
+		early:     map[int64]*record{},
+	}
 }
 
 // valueIndex is a map with a small cache in front, which spares hashing the few
 // processes and keys of most files.
 type valueIndex struct {
-	all    map[Value]int
+	all    map[Value]int // no key is Absent, and no entry ever changes
 	recent [512]struct {
 		v Value
 		n int
@@ -102,14 +108,6 @@ func (x *valueIndex) get(v Value) (n int, ok bool) {
 		e.v, e.n = v, n
 	}
 	return n, ok
-}
-
-// set adds a new value, which is not Absent.
-func (x *valueIndex) set(v Value, n int) {
-	if x.all == nil {
-		x.all = map[Value]int{}
-	}
-	x.all[v] = n
 }
 
 // places finds operations by their ids: in a list while ids are about as close together
@@ -140,20 +138,13 @@ func (p *places) set(id int64, at int32) {
 	case id > p.first && grown < 1024: // the history may begin late, or with a few old ones
 		for k, place := range p.list {
 			if place > 0 {
-				p.toTable(p.first+int64(k), place-1)
+				p.table[p.first+int64(k)] = place - 1
 			}
 		}
 		p.list, p.first = append(p.list[:0], at+1), id
 	default:
-		p.toTable(id, at)
+		p.table[id] = at
 	}
-}
-
-func (p *places) toTable(id int64, at int32) {
-	if p.table == nil {
-		p.table = map[int64]int32{}
-	}
-	p.table[id] = at
 }
 
 // locate turns an error about the line at hand into an *Error. raw is that line,
@@ -248,7 +239,7 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	process, known := n.processes.get(rec.val(fProcess))
 	if !known {
 		process = len(n.h.Processes)
-		n.processes.set(rec.val(fProcess), process)
+		n.processes.all[rec.val(fProcess)] = process
 		n.h.Processes = append(n.h.Processes, rec.val(fProcess))
 	}
 	if rec.has(fClient) {
@@ -265,7 +256,7 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	}
 	n.h.add(process, rec.str(fF), key, rec.str(fNode), invoke, Never, Info)
 	if !known && key != "" {
-		n.keys.set(rec.val(fKey), int(n.h.key.number(key)))
+		n.keys.all[rec.val(fKey)] = int(n.h.key.number(key))
 	}
 	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
 	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
@@ -349,7 +340,8 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	case outcome != Info && !rec.has(when):
 		return syntax(0, `the field "return" is missing; only info operations may omit it`)
 	case outcome != OK && rec.has(fOut):
-		return syntax(rec.at(fOut), `%s operation cannot have "out"; only ok operations have a result`, a(outcome))
+		named := [...]string{Fail: "a fail", Info: "an info"}[outcome]
+		return syntax(rec.at(fOut), `%s operation cannot have "out"; only ok operations have a result`, named)
 	case rec.has(fNode) && h.node.get(int(i)) != "" && rec.str(fNode) != h.node.get(int(i)):
 		return syntax(rec.at(fNode), "op %d was sent to node %q on line %d, but completes on node %q; the two must match", h.ID(int(i)), h.node.get(int(i)), from.Line, rec.str(fNode))
 	}
@@ -379,13 +371,6 @@ func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 	if rec.has(fNode) {
 		h.node.set(i, h.n, room, rec.str(fNode))
 	}
-}
-
-func a(o Outcome) string {
-	if o == Fail {
-		return "a fail"
-	}
-	return "an " + o.String()
 }
 
 // finish checks what only the whole file can tell.

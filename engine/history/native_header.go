@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // nativeVersion is the one version of the native format that there is.
@@ -219,14 +220,8 @@ func clockErrorText(h *Header) string {
 	if c.ByNode == nil {
 		return nonZeroText(c.All)
 	}
-	b := []byte{'{'}
-	for i, node := range algo.SortedKeys(c.ByNode) {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(append(appendQuoted(b, node), ':'), Int(c.ByNode[node]).Text()...)
-	}
-	return string(append(b, '}'))
+	member := func(node string) string { return String(node).Text() + ":" + Int(c.ByNode[node]).Text() }
+	return "{" + phrase.Join(algo.SortedKeys(c.ByNode), ",", member) + "}"
 }
 
 // readHeader reads the header line. The version comes first: a later version

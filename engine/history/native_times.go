@@ -68,13 +68,8 @@ func (c nativeClock) events() []event {
 		}
 	}
 	algo.SortStableFunc(es, func(a, b event) int {
-		if d := cmp.Compare(a.at, b.at); d != 0 || a.isDone == b.isDone {
-			return d
-		}
-		if b.isDone {
-			return -1 // at one instant calls come before returns: the two overlap
-		}
-		return 1
+		// At one instant calls come before returns: the two overlap.
+		return cmp.Or(cmp.Compare(a.at, b.at), algo.OneIf(a.isDone)-algo.OneIf(b.isDone))
 	})
 	return es
 }
@@ -90,11 +85,7 @@ func (c nativeClock) blocks() []int32 {
 		if e.isDone != isDone {
 			run, isDone = run+1, e.isDone
 		}
-		if e.isDone {
-			runs[2*e.op+1] = run
-		} else {
-			runs[2*e.op] = run
-		}
+		runs[2*int(e.op)+algo.OneIf(e.isDone)] = run
 	}
 	return runs
 }

@@ -40,16 +40,10 @@ func withoutSecrets(field string, v Value) Value {
 		// Two keys differed only in their passwords.
 		return Array(algo.Map(members, func(m Member) Value { return Array(m.Key, m.Value) })...)
 	}
-	elems, _ := v.Elems()
-	hidden := algo.Map(elems, func(e Value) Value { return withoutSecrets(field, e) })
-	switch v.Kind() {
-	case KindArray:
-		return Array(hidden...)
-	case KindSet:
-		return Set(hidden...)
-	case KindTag:
-		name, _ := elems[0].Str()
-		return Tag(name, hidden[1])
+	if v.Kind() == KindTag {
+		parts, _ := v.Elems()
+		name, _ := parts[0].Str()
+		return Tag(name, withoutSecrets(field, parts[1]))
 	}
-	return v
+	return v.MapParts(func(e Value) Value { return withoutSecrets(field, e) })
 }

@@ -58,19 +58,14 @@ func (h *recording) turnsOfClients() (byClient [][]turn) {
 		isKeptOut[list.process] = true
 	}
 	const none = -1
-	clientOf := slices.Repeat([]int{none}, h.process.count) // by process: its index in byClient
-	indexes := map[Value]int{}
+	clientOf := slices.Repeat([]int32{none}, h.process.count) // by process: its index in byClient
+	indexes := map[Value]int32{}
 	for process := range int32(h.process.count) {
-		if isKeptOut[h.process.numberOf(process)] {
-			continue
+		if !isKeptOut[h.process.numberOf(process)] {
+			clientOf[process], _ = algo.Number(indexes, h.client(process))
 		}
-		client := h.client(process)
-		if _, isKnown := indexes[client]; !isKnown {
-			indexes[client] = len(byClient)
-			byClient = append(byClient, nil)
-		}
-		clientOf[process] = indexes[client]
 	}
+	byClient = make([][]turn, len(indexes))
 	for i, process := range h.process.code {
 		isLaterPart := h.Parts != nil && i > 0 && h.Parts.Of[i] == h.Parts.Of[i-1]
 		if isLaterPart || clientOf[process] == none {

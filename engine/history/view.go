@@ -135,18 +135,15 @@ func newView(about *About, c *calls) *View {
 	}
 	v.Call, v.Ret = v.Invoke, v.Return
 	if about.Order == ByLine {
-		v.orderByLine(about.Origins)
+		v.orderByLine(&recording{about, c})
 	}
 	return v
 }
 
-func (v *View) orderByLine(origins []Origin) {
+func (v *View) orderByLine(h *recording) {
 	v.Call, v.Ret = make([]int64, v.N), make([]int64, v.N)
 	for j, i := range v.Ops {
-		v.Call[j], v.Ret[j] = int64(origins[i].Seq), int64(origins[i].DoneSeq)
-		if v.Info[j] {
-			v.Ret[j] = Never
-		}
+		v.Call[j], v.Ret[j] = h.interval(int(i))
 	}
 }
 
@@ -176,10 +173,7 @@ func (w *words) inOrder(ops, alike []int32) (codes []int32, names []string) {
 		return alike, []string{w.get(0)}
 	}
 	codes, old := renumber(w.code, ops, len(w.names))
-	for _, k := range old {
-		names = append(names, w.names[k])
-	}
-	return codes, names
+	return codes, pick(w.names, old)
 }
 
 // named returns the numbers of the processes of the operations ops (nil: all), and
