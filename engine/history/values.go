@@ -22,6 +22,15 @@ const (
 	aNested
 )
 
+// NewValues returns the column of vs.
+func NewValues(vs ...Value) *Values {
+	c := &Values{}
+	for i, v := range vs {
+		c.set(i, len(vs), 0, v)
+	}
+	return c
+}
+
 // At returns the value at position i.
 func (c *Values) At(i int) Value {
 	if i = c.row(i); i >= len(c.kind) {
