@@ -303,8 +303,11 @@ func (k *Key) measureByClock(c *order.Clock) {
 		var index *writeIndex
 		// The read's own place on the clock counts, unless that of its source is earlier in the
 		// same group.
-		for _, x := range [2]int32{k.source[r], r} {
-			if x < 0 || c.Out[x] == order.OutNever {
+		source := k.source[r]
+		// A place before the write that the read saw is false, and so says nothing of what the read missed.
+		isAhead := source >= 0 && groupOf(c, source) == groupOf(c, r) && c.Out[r] < c.In[source]
+		for _, x := range [2]int32{source, r} {
+			if x < 0 || c.Out[x] == order.OutNever || x == r && isAhead {
 				continue
 			}
 			if l := groups[groupOf(c, x)]; l != nil && (l != index || c.Out[x] < q.after) {
