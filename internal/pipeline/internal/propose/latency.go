@@ -10,6 +10,7 @@ import (
 
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
 // latenciesOfTools has the names for the length of a call that could also mean something else. What it says about
@@ -80,10 +81,7 @@ func (t *table) isWallClock(column string) bool {
 // but lease_duration is not.
 func namesWholeCall(column string) bool {
 	const durations = "latency duration elapsed took dur rtt taken"
-	units := "time"
-	for _, unit := range unitsByWord {
-		units += " " + unit[1]
-	}
+	units := "time " + phrase.Join(unitsByWord, " ", func(unit [2]string) string { return unit[1] })
 	isDuration := named(column, durations) || named(column, "total") && named(column, units)
 	return isDuration && algo.All(logtext.Words(ownName(column)), func(word string) bool {
 		return logtext.HasWord(word, durations+" "+units+" total http request req response call client")

@@ -37,10 +37,8 @@ func readFile(path string, o importers.Options) *Log {
 		return nil
 	case err != nil:
 		l.question = deadEnd{err}
-		return l
 	case l.sample.Unnamed != nil:
 		l.question = askForHeader(l.sample.Unnamed)
-		return l
 	case l.sample.Total == 0:
 		return l
 	case l.sample.Total == 1:

@@ -64,7 +64,7 @@ func (t *table) skipOtherRows() error {
 func (t *table) findOperationColumn() error {
 	isNamed := func(c string) bool { return named(c, operationWords) }
 	isLabel := func(c string) bool { return strings.ContainsAny(t.rows[0].text(c), "0123456789") } // such as write-1
-	t.f = cmp.Or(t.stated.columns("statement")...)
+	t.f = t.stated.one("statement")
 	if t.f == "" {
 		t.f = t.pick(algo.Filter(t.freeInAll(), not(t.stated.hasRole)), wanted{
 			name:   "f",

@@ -93,17 +93,16 @@ func (t *table) pairRows() error {
 		request.addAnswer(answer)
 	}
 	// The type of a response may also be its outcome.
-	isOnlyType := t.stated.has("type") && len(texts(requests, answerPrefix+direction)) == 1
+	types := texts(requests, answerPrefix+direction)
+	isOnlyType := t.stated.has("type") && len(types) == 1
 	isPlain := func(text string) bool {
 		return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 ||
 			isOnlyType && !looksLikeError(text)
 	}
-	t.taken[answerPrefix+direction] = algo.All(texts(requests, answerPrefix+direction), isPlain)
-	for _, text := range texts(requests, answerPrefix+direction) {
-		if isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess {
-			t.plainResponses = append(t.plainResponses, text)
-		}
-	}
+	t.taken[answerPrefix+direction] = algo.All(types, isPlain)
+	t.plainResponses = algo.Filter(types, func(text string) bool {
+		return isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess
+	})
 	t.rows = requests
 	t.pairing = id
 	for _, column := range id {

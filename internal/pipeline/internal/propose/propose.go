@@ -136,8 +136,7 @@ func (t *table) draft() error {
 	}
 	t.assignSpellings()
 	t.keepStatedValues()
-	t.addOtherStated()
-	t.out.Map = strings.Join(t.assignments, ",")
+	t.out.Map = t.mapping()
 	return nil
 }
 
@@ -274,10 +273,7 @@ func (d Draft) Advice(given commandline.Line) string {
 		doubt, _, _ = strings.Cut(doubt, ". ") // the rest says how to settle it
 		notes = append(notes, "For another file, it may matter that "+doubt+".")
 	}
-	for _, note := range notes {
-		text += "\n  - " + phrase.Printable(note)
-	}
-	return text
+	return text + phrase.Join(notes, "", func(note string) string { return "\n  - " + phrase.Printable(note) })
 }
 
 // Difference returns the first question that two drafts answer differently, with all its answers.

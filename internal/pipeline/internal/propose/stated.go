@@ -106,11 +106,8 @@ func (t *table) takeStatedColumns() error {
 		t.taken[column] = true
 		t.taken[answerPrefix+column] = true
 	}
-	for _, part := range t.stated {
-		base, _, _ := strings.Cut(part.name, ".")
-		if slices.Contains([]string{"node", "hint", "found", "if-absent"}, base) {
-			maps.Copy(t.taken, algo.Set(t.stated.columns(part.name)))
-		}
+	for _, part := range t.stated.only("node", "hint", "found", "if-absent") {
+		maps.Copy(t.taken, algo.Set(t.stated.columns(part.name)))
 	}
 	return nil
 }
@@ -135,7 +132,7 @@ func (t *table) setStatedRoles() error {
 				cannotHave = t.stated.one("in") == t.stated.one("out") // findCustomValues tells them apart
 			}
 			if columns == nil && !cannotHave {
-				columns = slices.DeleteFunc(t.stated.columns(role), func(c string) bool { return !isFilled(c) })
+				columns = algo.Filter(t.stated.columns(role), isFilled)
 			}
 			op.set(role, columns...)
 			op.stated[role] = len(columns) > 0
@@ -144,8 +141,8 @@ func (t *table) setStatedRoles() error {
 	return nil
 }
 
-// addOtherStated adds the user's assignments that the draft has not made in its own words.
-func (t *table) addOtherStated() {
+// mapping returns the assignments of the draft, with those of the user that it has not made in its own words.
+func (t *table) mapping() string {
 	var first, last stated
 	for _, part := range t.stated {
 		base, _, _ := strings.Cut(part.name, ".")
@@ -160,6 +157,5 @@ func (t *table) addOtherStated() {
 			last = append(last, part)
 		}
 	}
-	t.assignments = slices.DeleteFunc(slices.Concat([]string{first.String()}, t.assignments, []string{last.String()}),
-		func(a string) bool { return a == "" })
+	return phrase.JoinNonEmpty(",", first.String(), strings.Join(t.assignments, ","), last.String())
 }

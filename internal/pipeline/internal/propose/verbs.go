@@ -93,14 +93,12 @@ var vocabularyOf = memoized(func(model string) map[string]string {
 
 // verbNamed returns the verb that has exactly these words as a name in the family, or "".
 func (f family) verbNamed(words []string) string {
-	var candidates []string
-	for _, model := range strings.Fields(families[f].models) {
-		candidates = append(candidates, vocabularyOf(model)[strings.Join(words, "")])
-	}
+	verbInModel := func(model string) string { return vocabularyOf(model)[strings.Join(words, "")] }
+	candidates := algo.Map(strings.Fields(families[f].models), verbInModel)
 	if f == keyValues || f == transactions {
 		candidates = append(candidates, importers.StatementName(strings.Join(words, " ")))
 	}
-	for _, candidate := range algo.Filter(candidates, func(verb string) bool { return verb != "" }) {
+	for _, candidate := range candidates {
 		for _, verb := range strings.Fields(families[f].verbs) {
 			if own, _, _ := strings.Cut(verb, ":"); own == candidate {
 				return verb[strings.Index(verb, ":")+1:]
