@@ -70,7 +70,7 @@ const (
 	Answer  Flag = "answer"
 	Init    Flag = "init"
 	Keyed   Flag = "keyed"
-	Map     Flag = "map" // only with a Renaming
+	Map     Flag = "map" // only with a Renaming, or the unit of the times
 	Model   Flag = "model"
 	NilRead Flag = "nil-read"
 	Order   Flag = "order"

@@ -47,11 +47,9 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 		const msg = `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`
 		return nil, &history.Error{Path: h.Path, Msg: msg}
 	}
-	if o.Parse.Keyed == settings.KeyedByField {
-		if !takeKeysFromField(h) && h.Len() > 0 {
-			const msg = `--keyed field: no operation has a field "key" that is not its key already; leave the flag out`
-			return nil, &history.Error{Path: h.Path, Msg: msg}
-		}
+	if o.Parse.Keyed == settings.KeyedByField && !takeKeysFromField(h) && h.Len() > 0 {
+		const msg = `--keyed field: no operation has a field "key" that is not its key already; leave the flag out`
+		return nil, &history.Error{Path: h.Path, Msg: msg}
 	}
 	if o.Unfinished && h.Header.PendingExpires > 0 {
 		inflight.ExemptOpenCalls(h)
@@ -200,14 +198,12 @@ func ClockErrorText(c history.ClockError) string {
 // was left out, and which patterns matched nothing.
 func (input *Input) ignore(patterns []string) {
 	h := input.Raw
-	ignored := map[string]bool{}
-	count := map[string]int{}
+	ignored := map[string]bool{} // has the name of every operation
 	input.ignored = map[string][]int32{}
 	var keep []int32
 	for i := range h.Len() {
 		f := h.F(i)
-		count[f]++
-		if count[f] == 1 {
+		if _, isKnown := ignored[f]; !isKnown {
 			ignored[f] = slices.ContainsFunc(patterns, func(p string) bool { return models.MatchesOperation(p, f) })
 		}
 		if ignored[f] {
@@ -216,7 +212,7 @@ func (input *Input) ignore(patterns []string) {
 			keep = append(keep, int32(i))
 		}
 	}
-	all := algo.SortedKeys(count)
+	all := algo.SortedKeys(ignored)
 	for _, p := range patterns {
 		if !slices.ContainsFunc(all, func(f string) bool { return models.MatchesOperation(p, f) }) {
 			// The last argument is the advice if no name is close to p.
@@ -226,10 +222,8 @@ func (input *Input) ignore(patterns []string) {
 		}
 	}
 	if len(keep) < h.Len() {
-		var dropped []string
-		for _, f := range slices.DeleteFunc(all, func(f string) bool { return !ignored[f] }) {
-			dropped = append(dropped, fmt.Sprintf("%d %s", count[f], f))
-		}
+		withCount := func(f string) string { return fmt.Sprintf("%d %s", len(input.ignored[f]), f) }
+		dropped := algo.Map(algo.SortedKeys(input.ignored), withCount)
 		input.Raw = h.Select(keep)
 		input.unfiltered = h
 		input.Imported.Warnings = append(input.Imported.Warnings, "ignored operations: "+strings.Join(dropped, ", "))

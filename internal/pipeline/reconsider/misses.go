@@ -49,10 +49,7 @@ func withoutStaleMisses(ctx context.Context, a answer) []change {
 	model := a.Definitions.Model
 	lenient, hasVariant := decide.VariantOf(model, withoutMisses)
 	if !hasVariant || a.Input == nil || model.Name != a.Unbound.Definitions.Model.Name ||
-		!mayLackVariant(a.Definitions.Level) {
-		return nil
-	}
-	if !a.mayBlameStaleMiss(ctx) {
+		!mayLackVariant(a.Definitions.Level) || !a.mayBlameStaleMiss(ctx) {
 		return nil
 	}
 	return []change{{

@@ -39,8 +39,8 @@ func runWithoutCostlyGuess(ctx context.Context, c *decide.Check, chooseAgain fun
 	err := brief.RunEngine(budget.WithMeter(ctx, meter))
 	// Under a limit on work, a key gets only its share of the user's limit on states. So an unknown key is not final.
 	isOpen := func(p spec.Part) bool { return p.Kind == spec.Unknown && !p.Skipped }
-	hasVerdict := err == nil && meter.Used() <= meter.Limit && !slices.ContainsFunc(brief.Report.Verdict.Parts, isOpen)
-	if hasVerdict || err == nil && meter.Used() <= meter.Limit && c.Options.IsOutOfTime() {
+	hasFinished := err == nil && meter.Used() <= meter.Limit
+	if hasFinished && (!slices.ContainsFunc(brief.Report.Verdict.Parts, isOpen) || c.Options.IsOutOfTime()) {
 		brief.Options = c.Options
 		*c = brief
 		return nil

@@ -84,7 +84,7 @@ func reportUntriedSessions(_ context.Context, t trial) amendment {
 func (a answer) remarkOnSessions(brief, finding string) amendment {
 	text := finding + sessionsAdvice
 	if a.hasSplitProcesses() {
-		return amendment{warnings: []spec.Remark{remark.SessionsSplit.Warning(brief, text)}}
+		return warning(remark.SessionsSplit.Warning(brief, text))
 	}
 	return amendment{notices: remark.ClientSessionsFail.Notices(text)}
 }

@@ -68,10 +68,7 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 
 // rankTwoRuns sets KeyNeedsTwoRuns from the verdict on the joined attempts, and puts the most certain pairs first.
 func rankTwoRuns(pairs []retries.TwoRuns, joined *spec.Verdict) {
-	fails := map[string]bool{} // by key
-	for _, p := range violatedParts(joined) {
-		fails[cmp.Or(p.Key, p.Culprit)] = true
-	}
+	fails := algo.SetOf(violatedParts(joined), func(p *spec.Part) string { return cmp.Or(p.Key, p.Culprit) })
 	for i := range pairs {
 		pairs[i].KeyNeedsTwoRuns = fails[pairs[i].Key] || fails[""]
 	}

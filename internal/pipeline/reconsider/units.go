@@ -8,13 +8,11 @@ import (
 	"context"
 	"fmt"
 
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	guessed "pinyon/internal/reading"
 )
-
-// mapFlag is the flag that states a unit.
-const mapFlag guessed.Flag = "map"
 
 // guessOfUnit returns the other units that the times may have. It has no alternatives if the unit cannot matter.
 func guessOfUnit(input *interpret.Input, o *settings.Options) (guess guessed.Guess) {
@@ -23,11 +21,8 @@ func guessOfUnit(input *interpret.Input, o *settings.Options) (guess guessed.Gue
 		return guess
 	}
 	choice := func(unit string) guessed.Choice {
-		mapping := "unit=" + unit
-		if o.Parse.Map != "" {
-			mapping = o.Parse.Map + "," + mapping
-		}
-		return guessed.Choice{Flag: mapFlag, Value: mapping, Text: bare.Text + " counts " + unitNames[unit]}
+		mapping := phrase.JoinNonEmpty(",", o.Parse.Map, "unit="+unit)
+		return guessed.Choice{Flag: guessed.Map, Value: mapping, Text: bare.Text + " counts " + unitNames[unit]}
 	}
 	// Nanoseconds are the documented default. But a Unix time of our days is evidence against that, and for one unit.
 	guess.Basis = guessed.Default

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
@@ -83,10 +84,7 @@ func noteIgnoredMisses(r *decide.Result, ladder *consistency.Ladder, ignoresMiss
 			continue
 		}
 		ignoresMisses[rung.Level] = true
-		if rung.Unchecked != "" {
-			rung.Unchecked += "; "
-		}
-		rung.Unchecked += missesUnchecked.Brief
+		rung.Unchecked = phrase.JoinNonEmpty("; ", rung.Unchecked, missesUnchecked.Brief)
 	}
 	if bound := fmt.Sprint("bounded-staleness:k=", ladder.SmallestK); ignoresMisses[bound] {
 		remark.LevelIncomplete.Note(&r.Report, "at "+bound+", "+missesUnchecked.Brief)

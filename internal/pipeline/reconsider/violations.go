@@ -88,11 +88,8 @@ func lastToBeCalled(v *history.View, ops []int32) int32 {
 	return slices.MaxFunc(ops, func(a, b int32) int { return cmp.Compare(v.Call[a], v.Call[b]) })
 }
 
-// describeFailures says where some violations are, as in " on key a (see op 3 (run.jsonl:5))". It may be "".
+// describeFailures says where one or more violations are, as in " on key a (see op 3 (run.jsonl:5))". It may be "".
 func describeFailures(s *spec.Subject, parts []*spec.Part) string {
-	if len(parts) == 0 {
-		return ""
-	}
 	keys := algo.SetOf(parts, func(part *spec.Part) string { return part.Key + part.Culprit })
 	where := hints.OnKeys(keys)
 	if ops := suspects(parts[0]); len(ops) > 0 {

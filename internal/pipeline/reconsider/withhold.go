@@ -70,15 +70,10 @@ func (t trial) openKeys(v *spec.Verdict) map[string]bool {
 	if other.Kind != spec.Violation || !other.Split || !v.Split {
 		return nil
 	}
-	isUndecided := map[string]bool{}
-	for i := range other.Parts {
-		if p := &other.Parts[i]; p.Kind == spec.Unknown && !p.Skipped {
-			isUndecided[p.Key] = true
-		}
-	}
+	fails := algo.SetOf(violatedParts(v), func(p *spec.Part) string { return p.Key })
 	open := map[string]bool{}
-	for _, p := range violatedParts(v) {
-		if isUndecided[p.Key] {
+	for i := range other.Parts {
+		if p := &other.Parts[i]; p.Kind == spec.Unknown && !p.Skipped && fails[p.Key] {
 			open[p.Key] = true
 		}
 	}

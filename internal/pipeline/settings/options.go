@@ -101,9 +101,8 @@ func (o *Options) Refuses(kind remark.Kind) bool { return o.Policy().Refuses(kin
 
 // SearchAsRequired lets a search use the whole budget, if the warning that it leaves when it gives up would be refused.
 func (o *Options) SearchAsRequired() {
-	policy := o.Policy()
 	o.Engine.Exhaustive = true
-	o.Engine.ExhaustiveFor = policy.RefusesCode
+	o.Engine.ExhaustiveFor = o.Policy().RefusesCode
 }
 
 // Validate checks everything but the names of definitions.
@@ -145,17 +144,15 @@ func (o *Options) Validate() error {
 		return errs.Usagef("Options.Init and Options.InitUnknown cannot be used together")
 	}
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
-	if o.Parse.Map != "" {
-		m, err := o.Parse.Mapping()
-		if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a proposal completes it
-			return errs.Usagef("--map: %v", err)
-		}
-		if m.HasColumns() && o.Parse.Format != "" && o.Parse.Format != "table" {
-			return errs.Usagef("--map requires the format table, not %s", o.Parse.Format)
-		}
+	m, err := o.Parse.Mapping()
+	if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a proposal completes it
+		return errs.Usagef("--map: %v", err)
 	}
 	if o.Parse.Format == "" {
 		return nil
+	}
+	if m.HasColumns() && o.Parse.Format != "table" {
+		return errs.Usagef("--map requires the format table, not %s", o.Parse.Format)
 	}
 	formats := phrase.Each(importers.Formats(), func(f importers.FormatInfo) string { return f.Name })
 	if !slices.Contains(formats, o.Parse.Format) {

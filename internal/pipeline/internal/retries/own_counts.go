@@ -36,13 +36,10 @@ func MayBeOwnCount[Client comparable](id string, clients []Client, hasSent func(
 			neighbors = append(neighbors, fmt.Sprintf("%s%0*d%s", before, width, n, id[end:]))
 		}
 	}
-	counting := map[Client]bool{}
-	for _, client := range clients {
-		if slices.ContainsFunc(neighbors, func(neighbor string) bool { return hasSent(client, neighbor) }) {
-			counting[client] = true
-		}
-	}
-	return len(counting) > 1
+	counting := algo.Filter(clients, func(client Client) bool {
+		return slices.ContainsFunc(neighbors, func(neighbor string) bool { return hasSent(client, neighbor) })
+	})
+	return len(algo.Set(counting)) > 1
 }
 
 // firstWithOwnCount returns where the first request is that several clients sent, and whose id could be each one's own
