@@ -319,19 +319,15 @@ func (b *burst) currentRound() (ops round) {
 		c.mu.Lock()
 		// A client keeps its entries and extras in lists of chunks. An extra has the callSeq of its entry as its
 		// entrySeq.
-		for _, chunk := range c.extras {
-			for _, x := range chunk {
-				errors[x.entrySeq] = x.err
-			}
+		for _, x := range slices.Concat(c.extras...) {
+			errors[x.entrySeq] = x.err
 		}
-		for _, chunk := range c.entries {
-			for _, e := range chunk {
-				if e.retSeq >= end {
-					e.retSeq = 0
-				}
-				if start <= e.callSeq && e.callSeq < end {
-					ops = append(ops, loggedOp[*Op, result]{entry: &e, extra: &extra{err: errors[e.callSeq]}, client: c})
-				}
+		for _, e := range slices.Concat(c.entries...) {
+			if e.retSeq >= end {
+				e.retSeq = 0
+			}
+			if start <= e.callSeq && e.callSeq < end {
+				ops = append(ops, loggedOp[*Op, result]{entry: &e, extra: &extra{err: errors[e.callSeq]}, client: c})
 			}
 		}
 		c.mu.Unlock()

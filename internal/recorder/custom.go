@@ -25,12 +25,16 @@ type customModel[S, In, Out any] struct {
 	codec *govalue.Codec
 }
 
+func newCustomModel[S, In, Out any](m spec.Model[S, In, Out]) customModel[S, In, Out] {
+	return customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()}
+}
+
 // Custom starts a recording for a custom model, and returns it with the function that makes its clients.
 func Custom[S, In, Out any](t TB, m spec.Model[S, In, Out], o []pipeline.Options) (*Test,
 	func(created Site) *Client[In, Out]) {
 	t.Helper()
 	// start returns the opLog of a new recording, which is checked when the test ends.
-	l := start(t, customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()}, o)
+	l := start(t, newCustomModel(m), o)
 	return l.Test, l.newClient
 }
 

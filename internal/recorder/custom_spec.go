@@ -54,10 +54,7 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 	if m.Name == SequentialName {
 		m, ref = asReference(m)
 	}
-	model := customStressModel[S, In, Out]{
-		custom:     customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()},
-		usesLabels: m.Text == nil,
-	}
+	model := customStressModel[S, In, Out]{custom: newCustomModel(m), usesLabels: m.Text == nil}
 	objectSpec := ObjectSpec{
 		custom:    model,
 		reference: ref,

@@ -31,9 +31,8 @@ func (t *trial) explainHang(log *opLog[*Op, result], hang *failure) *failure {
 		pending.ret = log.clock.now()
 		ops[i] = loggedOp[*Op, result]{entry: &pending, extra: &extra{err: errNotReturned}, client: op.client}
 	}
-	// checkRound returns the round's history and the result of its check. With nil, it does not adjust the
-	// history.
-	h, r, err := t.checkRound(log, ops, nil)
+	h := ops.history(log)
+	r, err := t.check(h)
 	if err != nil || r.Kind != spec.Violation {
 		return hang
 	}

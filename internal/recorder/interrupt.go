@@ -46,10 +46,9 @@ func (p *pace) aimInterrupt(clock *eventClock, at int64, isTarget bool) {
 	p.pausing = false
 	if !isTarget {
 		p.held = heldCall{
-			call:       1 + p.randomBelow(max(p.lastRoundCalls, 1)-1),
-			clock:      clock,
-			until:      at + int64(minStall),
-			calibrates: false,
+			call:  1 + p.randomBelow(max(p.lastRoundCalls, 1)-1),
+			clock: clock,
+			until: at + int64(minStall),
 		}
 		return
 	}

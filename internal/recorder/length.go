@@ -10,6 +10,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // LenKind returns the kind of step that calls Len, through the function length. offered says whether the object
@@ -61,12 +62,8 @@ func lengthAt(ops round, i int) (length int, evidence string) {
 	}
 	lookUps := ops[i+1:]
 	if len(lookUps) > 0 && lookUps[0].site == ops[i].site {
-		for _, op := range lookUps {
-			if op.site == ops[i].site && succeeded(op) {
-				length++
-			}
-		}
-		return length, "looking up every key then found"
+		findsKey := func(op loggedOp[*Op, result]) bool { return op.site == ops[i].site && succeeded(op) }
+		return algo.Count(lookUps, findsKey), "looking up every key then found"
 	}
 	for _, op := range ops[:i] {
 		switch {

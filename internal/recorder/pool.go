@@ -11,8 +11,6 @@ import (
 	"sync"
 
 	"pinyon/engine/spec"
-	"pinyon/internal/gomodel"
-	"pinyon/internal/govalue"
 )
 
 // A Pool is a pinyon.Pool with its resources converted to the type any.
@@ -130,13 +128,9 @@ func PoolSpec(first *Pool, next func() (any, func() error)) ObjectSpec {
 		}}
 		return StepKind{Name: name, Implemented: offered, HasResult: true, Generate: func(*Generator) Step { return step }}
 	}
-	model := customModel[[]int, poolCall, int]{
-		model: spec.Wrap(poolModel(first.Size), gomodel.WithDefaults),
-		codec: govalue.NewCodec(),
-	}
 	objectSpec := ObjectSpec{
 		// customModel and customStressModel adapt a Go model, first to the recorder and then to the stress tester.
-		custom:     customStressModel[[]int, poolCall, int]{custom: model},
+		custom:     customStressModel[[]int, poolCall, int]{custom: newCustomModel(poolModel(first.Size))},
 		New:        next,
 		WhyVacuous: "every TryGet was refused",
 	}

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/gomodel"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/models"
 )
@@ -28,14 +29,7 @@ func newRegisteredModel(name string, initial history.Value) registeredModel {
 }
 
 func (registeredModel) text(op *Op) string {
-	s := op.F
-	if op.Key != "" {
-		s += " " + op.Key
-	}
-	if op.In != history.Absent {
-		s += " " + op.In.Label()
-	}
-	return s
+	return phrase.JoinNonEmpty(" ", op.F, op.Key, op.In.Label())
 }
 
 // describeCall and describeResult write a call as Go does, under the name of the user's method: "Store(1, 7)".

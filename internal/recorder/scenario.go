@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // script is a scenario together with the arguments of generate that produced its steps.
@@ -89,15 +90,8 @@ func (st *stressTester) generate(seed uint64, scale int) script {
 		g.keys = min(o.Keys, 3+r.IntN(2))
 	}
 	kinds := swarmOf(st.kinds, r)
-	var observers []StepKind // the kinds with a result to check
-	var changers []StepKind  // the kinds without one
-	for _, k := range st.kinds {
-		if k.HasResult {
-			observers = append(observers, k)
-		} else {
-			changers = append(changers, k)
-		}
-	}
+	observers := algo.Filter(st.kinds, func(k StepKind) bool { return k.HasResult })
+	changers := algo.Filter(st.kinds, func(k StepKind) bool { return !k.HasResult })
 	s := script{seed: seed, scale: scale, lanes: make([][]namedStep, g.Goroutines+2)}
 	made := 0
 	// add appends a step of one of the kinds in from to a lane.
@@ -162,12 +156,9 @@ func (st *stressTester) legal(s script) bool {
 // of st.id, which identifies this call of Stress in its test. Then follow the seed, the scale, and the names of the
 // steps, with "/" between lanes and "." between steps.
 func (st *stressTester) token(s script) string {
-	var lanes []string
-	for _, lane := range s.lanes {
-		names := algo.Map(lane, func(step namedStep) string { return step.name })
-		lanes = append(lanes, strings.Join(names, "."))
-	}
-	return fmt.Sprintf("%x-%x-%d-%s", st.id.hash(), s.seed, s.scale, strings.Join(lanes, "/"))
+	nameOf := func(step namedStep) string { return step.name }
+	lanes := phrase.Join(s.lanes, "/", func(lane []namedStep) string { return phrase.Join(lane, ".", nameOf) })
+	return fmt.Sprintf("%x-%x-%d-%s", st.id.hash(), s.seed, s.scale, lanes)
 }
 
 // parseToken returns the script of a token. The script has no lanes if the token is for another test, or for
@@ -227,13 +218,10 @@ func (s namedStep) smaller() (steps []namedStep) {
 // edited returns a copy of s whose lanes edit has changed. Goroutines without steps are removed. If fewer than two
 // remain, nothing is concurrent, and all steps go into the first lane.
 func (s script) edited(edit func(lanes [][]namedStep)) script {
-	lanes := make([][]namedStep, len(s.lanes))
-	for i, lane := range s.lanes {
-		lanes[i] = slices.Clone(lane)
-	}
+	lanes := algo.Map(s.lanes, slices.Clone)
 	edit(lanes)
 	last := len(lanes) - 1
-	busy := slices.DeleteFunc(slices.Clone(lanes[1:last]), func(lane []namedStep) bool { return len(lane) == 0 })
+	busy := algo.Filter(lanes[1:last], func(lane []namedStep) bool { return len(lane) > 0 })
 	s.lanes = slices.Concat(lanes[:1], busy, lanes[last:])
 	if len(busy) < 2 {
 		return s.serial()

@@ -223,8 +223,9 @@ func (t *trial) checkNewRound(log *opLog[*Op, result], ops round) (verdict, *fai
 		}
 	}
 	t.noteResults(ops)
-	var refusal *failure
-	h, r, err := t.checkRound(log, ops, func(h *history.Of[*Op, result]) { refusal = t.wrongRefusal(ops, h) })
+	h := ops.history(log)
+	refusal := t.wrongRefusal(ops, h)
+	r, err := t.check(h)
 	if err != nil {
 		f := &failure{kind: unusable, script: t.script, calls: ops}
 		checked := ops.modeled()
@@ -258,23 +259,21 @@ func (t *trial) checkNewRound(log *opLog[*Op, result], ops round) (verdict, *fai
 	return kept, refusal
 }
 
-// checkRound makes the history of a round, with times that count from its first call. It lets adjust change the
-// history unless adjust is nil, and checks it.
-func (t *trial) checkRound(log *opLog[*Op, result], ops round, adjust func(*history.Of[*Op, result])) (
-	*history.Of[*Op, result], *pipeline.Result, error,
-) {
-	h := log.history(ops)
-	for i, op := range ops {
-		h.Ops[i].Invoke = op.invoke - ops[0].invoke
-		h.Ops[i].Return = op.ret - ops[0].invoke
+// history makes the history of a round, with times that count from its first call.
+func (r round) history(log *opLog[*Op, result]) *history.Of[*Op, result] {
+	h := log.history(r)
+	for i, op := range r {
+		h.Ops[i].Invoke = op.invoke - r[0].invoke
+		h.Ops[i].Return = op.ret - r[0].invoke
 	}
-	if adjust != nil {
-		adjust(h)
-	}
+	return h
+}
+
+// check checks the history of a round.
+func (t *trial) check(h *history.Of[*Op, result]) (*pipeline.Result, error) {
 	o := t.tester.checkOptions
 	o.IsRound = !t.probesModel && !(t.isOfSearch() && t.tester.warnings.needsAssessment())
-	r, err := t.tester.model.check(h, o)
-	return h, r, err
+	return t.tester.model.check(h, o)
 }
 
 // isOfSearch reports whether t looks for a first failure, and does not shrink or examine one.

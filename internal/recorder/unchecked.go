@@ -121,7 +121,7 @@ func (all resultsByMethod) addTransaction(s script, method string, op loggedOp[*
 		name := method
 		if method == "Update" || method == "View" {
 			name = txnMethods[verb]
-			if verb == "r" && op.in.lists { // the transaction is on lists
+			if verb == "r" && op.in.Model == "list-append" { // the transaction is on lists
 				name = "Txn.List"
 			}
 		}
@@ -228,8 +228,7 @@ func splitAtCommas(list string) (items []string) {
 // mayBeUnchecked reports whether StressOptions.AllowUnchecked names a method, whose name may have commas too.
 func (st *stressTester) mayBeUnchecked(method string) bool {
 	allowed := splitAtCommas(st.options.AllowUnchecked)
-	missing := func(part string) bool { return !slices.Contains(allowed, part) }
-	return !slices.ContainsFunc(splitAtCommas(method), missing)
+	return algo.All(splitAtCommas(method), func(part string) bool { return slices.Contains(allowed, part) })
 }
 
 // optOutAdvice says how to accept that these methods are not checked in full.

@@ -109,7 +109,6 @@ func hashResults(ops round) (hash uint64) {
 	for _, op := range ops {
 		c := call{
 			earlier: hash,
-			content: 0,
 			caller:  op.client.id,
 			op:      *op.in,
 			out:     op.out.value,
