@@ -120,7 +120,7 @@ func (p *planner) cut(at, length time.Duration, kind Kind, a, b []string) {
 func around(node string) []Link { return []Link{{node, Every}, {Every, node}} }
 
 // anyNode returns a node of the store by chance. See anyTarget for faults that suit a service too.
-func (p *planner) anyNode() string { return p.t.Nodes[p.dice.below(len(p.t.Nodes))] }
+func (p *planner) anyNode() string { return oneOf(p.dice, p.t.Nodes...) }
 
 // victim returns the leader every other time, otherwise any node.
 func (p *planner) victim() string {
@@ -194,12 +194,12 @@ func (p *planner) flake(at, length time.Duration) {
 	}
 	var some []Link
 	for len(some) < min(few, len(links)) {
-		some = appendNew(some, links[p.dice.below(len(links))])
+		some = appendNew(some, oneOf(p.dice, links...))
 	}
-	kind := []Kind{Delay, Delay, Drop, Stall, Reset}[p.dice.below(5)]
+	kind := oneOf(p.dice, Delay, Delay, Drop, Stall, Reset)
 	way := Both
 	if kind != Reset {
-		way = []Way{Both, Forward, Backward}[p.dice.below(3)]
+		way = oneOf(p.dice, Both, Forward, Backward)
 	}
 	p.links(at, length, kind, way, some)
 	if kind == Delay {
@@ -215,7 +215,7 @@ func (p *planner) turnAway(at, length time.Duration) {
 	node := p.anyTarget()
 	switch way := p.dice.below(3); {
 	case len(clients) > 0 && (way == 2 || !p.t.hasPeers()):
-		l := clients[p.dice.below(len(clients))]
+		l := oneOf(p.dice, clients...)
 		p.links(at, min(length, p.share(50)), Refuse, Both, []Link{l})
 	case !p.t.hasPeers():
 	case way == 0:
@@ -250,31 +250,26 @@ func (p *planner) slayAll(at, length time.Duration) {
 
 // power alternates between all nodes and one. It starts with all, so that even
 // the shortest run has a failure that replication cannot hide.
-func (p *planner) power() {
-	p.fill(outage, func(at, length time.Duration) {
-		nodes := p.t.targets()
-		if len(p.steps)%2 == 1 {
-			nodes = []string{p.anyTarget()}
-		}
-		p.nodes(at, length, Power, nodes...)
-	})
+func (p *planner) power(at, length time.Duration) {
+	nodes := p.t.targets()
+	if len(p.steps)%2 == 1 {
+		nodes = []string{p.anyTarget()}
+	}
+	p.nodes(at, length, Power, nodes...)
 }
 
 // slowOne delays a node's requests long enough for it to retry them, but loses none.
-func (p *planner) slowOne() {
-	p.fill(steady, func(at, length time.Duration) {
-		node := oneOf(p.dice, p.group(2)...) // a service of one node may never send a request
-		p.add(Step{At: at, For: length, Kind: Delay, Way: Forward, Links: []Link{{node, Every}}, Delay: p.dice.between(150*ms, 300*ms, ms)})
-	})
+func (p *planner) slowOne(at, length time.Duration) {
+	node := oneOf(p.dice, p.group(2)...) // a service of one node may never send a request
+	delay := p.dice.between(150*ms, 300*ms, ms)
+	p.add(Step{At: at, For: length, Kind: Delay, Way: Forward, Links: []Link{{node, Every}}, Delay: delay})
 }
 
 // leaderClock sets the leader's clock back by more than the partition lasts, so a
 // lease that depends on that clock outlives the next election.
-func (p *planner) leaderClock() {
-	p.fill(steady, func(at, length time.Duration) {
-		p.add(Step{At: at, For: length, Kind: Clock, Nodes: []string{Leader}, Offset: -2 * length})
-		p.dethrone(at+p.share(5), length-p.share(5))
-	})
+func (p *planner) leaderClock(at, length time.Duration) {
+	p.add(Step{At: at, For: length, Kind: Clock, Nodes: []string{Leader}, Offset: -2 * length})
+	p.dethrone(at+p.share(5), length-p.share(5))
 }
 
 // hammer cuts off the same node again and again.
@@ -301,12 +296,11 @@ func (p *planner) clock() {
 // skew sets the clock of a node wrong by 0.1 to 2 s and returns the node.
 func (p *planner) skew(at, length time.Duration) string {
 	node := p.victim()
-	p.nodes(at, length, Clock, node)
 	offset := p.dice.between(100*ms, 2*time.Second, ms)
 	if p.dice.below(2) == 0 {
 		offset = -offset
 	}
-	p.steps[len(p.steps)-1].Offset = offset
+	p.add(Step{At: at, For: length, Kind: Clock, Nodes: []string{node}, Offset: offset})
 	return node
 }
 
@@ -314,8 +308,8 @@ func (p *planner) skew(at, length time.Duration) string {
 // row one ends before the next begins, so that no two meet on a link or a node.
 func (p *planner) chaos() {
 	p.fill(dense, func(at, length time.Duration) {
-		faults := p.linkFaults()
-		faults[p.dice.below(len(faults))](at, length)
+		fault := oneOf(p.dice, p.linkFaults()...)
+		fault(at, length)
 	})
 	p.fill(sparse, func(at, length time.Duration) {
 		switch p.dice.below(3) {
@@ -355,5 +349,5 @@ func (p *planner) choke(at, length time.Duration) {
 
 // sever cuts off a node loudly: its connections are reset, or stall.
 func (p *planner) sever(at, length time.Duration) {
-	p.links(at, length, []Kind{Reset, Stall}[p.dice.below(2)], Both, around(p.anyTarget()))
+	p.links(at, length, oneOf(p.dice, Reset, Stall), Both, around(p.anyTarget()))
 }

@@ -4,15 +4,11 @@ package faultnet
 
 import "time"
 
-func (p *planner) loss()      { p.disturbPackets(Loss) }
-func (p *planner) duplicate() { p.disturbPackets(Duplicate) }
-func (p *planner) reorder()   { p.disturbPackets(Reorder) }
-
-// disturbPackets fills the run with faults of one kind. Each hits either the links of one node, or all links between
-// nodes. The links of clients are spared, since a client's duplicated request is not the store's doing.
-func (p *planner) disturbPackets(kind Kind) {
-	// fill alternates faults and pauses until the end of the run, and calls the function for each fault.
-	p.fill(steady, func(at, length time.Duration) {
+// disturbPackets returns the plan that fills a run with faults of one kind. Each hits either the links of one node, or all
+// links between nodes. The links of clients are spared, since a client's duplicated request is not the store's doing.
+func disturbPackets(kind Kind) func(*planner) {
+	// The plan alternates faults and pauses until the end of the run, and calls the function for each fault.
+	return repeated(steady, func(p *planner, at, length time.Duration) {
 		step := Step{At: at, For: length, Kind: kind, Links: []Link{{From: Every, To: Every}}}
 		if p.dice.below(2) == 0 {
 			node := p.anyTarget()

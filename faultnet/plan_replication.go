@@ -50,8 +50,7 @@ func (p *planner) peersOf(node string) []string {
 // The links stall instead of dropping, so that they work again at once, without waiting for TCP to retransmit.
 func (p *planner) promote(at, beat time.Duration, node string) {
 	peers := p.peersOf(node)
-	amongPeers := slices.DeleteFunc(across(peers, peers), func(l Link) bool { return l.From == l.To })
-	p.links(at, 5*beat, Stall, Both, amongPeers)
+	p.links(at, 5*beat, Stall, Both, p.t.linksFrom(peers, peers))
 	if len(peers) == 2 {
 		p.cut(at+beat, 2*beat, Stall, []string{node}, peers[:1])
 		p.cut(at+3*beat, 2*beat, Stall, []string{node}, peers[1:])
@@ -115,34 +114,30 @@ func (p *planner) returnLeader() {
 
 // interruptAction isolates or pauses a node just after it has begun an action. Unlike a kill, that leaves the
 // half-finished work in the node's memory.
-func (p *planner) interruptAction() {
-	p.fill(longEpisodes, func(at, length time.Duration) {
-		name := oneOf(p.dice, p.store.Actions...)
-		node := p.anyNode()
-		if p.dice.below(2) == 0 && !p.store.Leaderless {
-			node = Leader
-		}
-		step := Step{At: at, For: percent(length, 55), Kind: Pause, Nodes: []string{node}}
-		if p.dice.below(3) > 0 && p.t.hasPeers() {
-			step = Step{At: at, For: step.For, Kind: Drop, Links: around(node)}
-		}
-		after := min(p.shortDelay(), percent(length, 10))
-		step.Trigger = Trigger{On: OnAction, Match: name, After: after, Within: length - step.For - after}
-		p.add(step)
-		p.act(at+percent(length, 5), name, node, Trigger{})
-	})
+func (p *planner) interruptAction(at, length time.Duration) {
+	name := oneOf(p.dice, p.store.Actions...)
+	node := p.anyNode()
+	if p.dice.below(2) == 0 && !p.store.Leaderless {
+		node = Leader
+	}
+	step := Step{At: at, For: percent(length, 55), Kind: Pause, Nodes: []string{node}}
+	if p.dice.below(3) > 0 && p.t.hasPeers() {
+		step = Step{At: at, For: step.For, Kind: Drop, Links: around(node)}
+	}
+	after := min(p.shortDelay(), percent(length, 10))
+	step.Trigger = Trigger{On: OnAction, Match: name, After: after, Within: length - step.For - after}
+	p.add(step)
+	p.act(at+percent(length, 5), name, node, Trigger{})
 }
 
 // slowConnection delays one connection of each link of a node. Many stores keep separate connections for heartbeats,
 // entries and snapshots, whose messages then overtake each other.
-func (p *planner) slowConnection() {
-	p.fill(steady, func(at, length time.Duration) {
-		node := p.victim()
-		if node == Leader && p.store.Leaderless {
-			node = p.anyNode()
-		}
-		delay := percent(length, oneOf(p.dice, 10, 30, 100))
-		way := oneOf(p.dice, Both, Forward, Backward)
-		p.add(Step{At: at, For: length, Kind: SlowConnection, Way: way, Links: around(node), Delay: delay})
-	})
+func (p *planner) slowConnection(at, length time.Duration) {
+	node := p.victim()
+	if node == Leader && p.store.Leaderless {
+		node = p.anyNode()
+	}
+	delay := percent(length, oneOf(p.dice, 10, 30, 100))
+	way := oneOf(p.dice, Both, Forward, Backward)
+	p.add(Step{At: at, For: length, Kind: SlowConnection, Way: way, Links: around(node), Delay: delay})
 }

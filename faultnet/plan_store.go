@@ -35,7 +35,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 	{
 		Profile:  Profile{Name: "replace", Doc: "remove a member, erase its data, and add it again"},
 		minNodes: 3,
-		plan:     (*planner).replace,
+		plan:     repeated(longEpisodes, (*planner).replace),
 	},
 	{
 		Profile: Profile{Name: "upgrade", Doc: "restart one node after another with the next --server"},
@@ -63,14 +63,14 @@ var storeProfiles = slices.Concat([]storeProfile{
 			Doc:  "kill a node, or sometimes all, when its log shows an event that the store marks as critical",
 		},
 		needsMoments: true,
-		plan:         (*planner).killOnLog,
+		plan:         repeated(longEpisodes, (*planner).killOnLog),
 	},
 	{
 		Profile: Profile{
 			Name: "kill-on-disk",
 			Doc:  "kill a node, or sometimes all, in the middle of a write, fsync or rename",
 		},
-		plan: (*planner).killOnDisk,
+		plan: repeated(shortEpisodes, (*planner).killOnDisk),
 	},
 }, diskProfiles(), []storeProfile{
 	{
@@ -110,7 +110,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 			Doc:  "isolate or pause a node just after it has begun a maintenance action",
 		},
 		needsActions: true,
-		plan:         (*planner).interruptAction,
+		plan:         repeated(longEpisodes, (*planner).interruptAction),
 	},
 	{
 		Profile: Profile{
@@ -118,7 +118,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 			Doc:  "delay one connection of a link while the others flow (needs a private network)",
 		},
 		minNodes: 2,
-		plan:     (*planner).slowConnection,
+		plan:     repeated(steady, (*planner).slowConnection),
 	},
 	// Request.planSwarm plans these two, from the other profiles.
 	{Profile: Profile{Name: Swarm, Doc: "let each seed choose a few of the faults that the store claims to survive"}},
@@ -264,11 +264,9 @@ func (p *planner) repeatActions(names ...string) {
 	}
 }
 
-func (p *planner) replace() {
-	p.fill(longEpisodes, func(at, length time.Duration) {
-		// The rest of the episode is for the node to join and catch up.
-		p.nodes(at, percent(length, 30), Replace, p.anyNode())
-	})
+func (p *planner) replace(at, length time.Duration) {
+	// The rest of the episode is for the node to join and catch up.
+	p.nodes(at, percent(length, 30), Replace, p.anyNode())
 }
 
 func (p *planner) upgrade() {
@@ -397,33 +395,29 @@ func (p *planner) killOnAction() {
 }
 
 // killOnLog performs all actions while it waits, since it cannot know which of them leads to the moment.
-func (p *planner) killOnLog() {
-	p.fill(longEpisodes, func(at, length time.Duration) {
-		node := p.anyNode()
-		moment := oneOf(p.dice, p.store.Moments...)
-		p.killOn(at, length, node, Trigger{On: OnLog, Match: moment, After: oneOf(p.dice, 0, 0, 5*ms, 20*ms)})
-		p.actInTurn(at+percent(length, 5), percent(length, 45), node, p.store.Actions)
-	})
+func (p *planner) killOnLog(at, length time.Duration) {
+	node := p.anyNode()
+	moment := oneOf(p.dice, p.store.Moments...)
+	p.killOn(at, length, node, Trigger{On: OnLog, Match: moment, After: oneOf(p.dice, 0, 0, 5*ms, 20*ms)})
+	p.actInTurn(at+percent(length, 5), percent(length, 45), node, p.store.Actions)
 }
 
 // killOnDisk kills a node inside a system call. The call is held for the trigger's After, while the node's other
 // threads go on, and may acknowledge what is not yet on the disk.
-func (p *planner) killOnDisk() {
-	p.fill(shortEpisodes, func(at, length time.Duration) {
-		node := p.anyNode()
-		trigger := Trigger{On: OnWrite, Count: 1 + p.dice.below(5), After: p.dice.between(5*ms, 100*ms, ms)}
-		if len(p.steps) > 0 { // the first waits for a write, which is sure to come
-			trigger.On = oneOf(p.dice, OnWrite, OnWrite, OnFsync, OnFsync, OnRename)
-		}
-		if trigger.On == OnRename {
-			// Stores rename files mostly in maintenance.
-			trigger.Count = 1
-			p.actInTurn(at+percent(length, 10), percent(length, 40), node, p.store.Actions)
-		} else if len(p.store.Files) > 0 {
-			trigger.Match = oneOf(p.dice, append([]string{""}, p.store.Files...)...)
-		}
-		p.killOn(at, length, node, trigger)
-	})
+func (p *planner) killOnDisk(at, length time.Duration) {
+	node := p.anyNode()
+	trigger := Trigger{On: OnWrite, Count: 1 + p.dice.below(5), After: p.dice.between(5*ms, 100*ms, ms)}
+	if len(p.steps) > 0 { // the first waits for a write, which is sure to come
+		trigger.On = oneOf(p.dice, OnWrite, OnWrite, OnFsync, OnFsync, OnRename)
+	}
+	if trigger.On == OnRename {
+		// Stores rename files mostly in maintenance.
+		trigger.Count = 1
+		p.actInTurn(at+percent(length, 10), percent(length, 40), node, p.store.Actions)
+	} else if len(p.store.Files) > 0 {
+		trigger.Match = oneOf(p.dice, append([]string{""}, p.store.Files...)...)
+	}
+	p.killOn(at, length, node, trigger)
 }
 
 // lag lets a node fall so far behind that it needs a snapshot. Its episodes are long, and fill the run.

@@ -33,11 +33,12 @@ type Client struct {
 }
 
 // Peers returns the links between nodes, in the order of AllNodes. There are none between spared nodes.
-func (t Topology) Peers() []Link {
-	var links []Link
-	all := t.AllNodes()
-	for _, from := range all {
-		for _, to := range all {
+func (t Topology) Peers() []Link { return t.linksFrom(t.AllNodes(), t.AllNodes()) }
+
+// linksFrom lists the links that exist from nodes of a to nodes of b.
+func (t Topology) linksFrom(a, b []string) (links []Link) {
+	for _, from := range a {
+		for _, to := range b {
 			if t.linked(from, to) {
 				links = append(links, Link{from, to})
 			}
@@ -68,7 +69,7 @@ func (t Topology) check() error {
 			return fmt.Errorf("client %q dials %q; expected one of the nodes %q", c.Name, c.Node, nodes)
 		}
 	}
-	seen := map[string]bool{Leader: true, Every: true}
+	seen := map[string]bool{}
 	for _, name := range names {
 		if err := checkName(name); err != nil {
 			return err
@@ -161,13 +162,7 @@ func (s Step) expand(t Topology, leaders []string) (nodes []string, links []Link
 		nodes = append(nodes, stands(name)...)
 	}
 	for _, l := range s.Links {
-		for _, from := range stands(l.From) {
-			for _, to := range stands(l.To) {
-				if t.linked(from, to) {
-					links = append(links, Link{from, to})
-				}
-			}
-		}
+		links = append(links, t.linksFrom(stands(l.From), stands(l.To))...)
 	}
 	return nodes, links
 }

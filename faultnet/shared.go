@@ -57,9 +57,7 @@ func (n *Network) Share(node, target string, identify Identify) (addr string, er
 	p := newProxy(Link{From: Every, To: node}, n.seed, port)
 	p.route = func(s *net.TCPConn) {
 		from, known := identify(s.RemoteAddr().(*net.TCPAddr).AddrPort(), s.LocalAddr().(*net.TCPAddr).AddrPort())
-		n.mu.Lock()
-		link := n.proxies[Link{From: from, To: node}]
-		n.mu.Unlock()
+		link := n.proxy(Link{From: from, To: node})
 		switch {
 		case link != nil:
 			link.admit(s, target)
