@@ -50,7 +50,7 @@ func CapabilitiesOf(m Machine) (can Capabilities) {
 
 	// Sets of states have a Watcher only if their members do, since one turns off hints and rules of the search.
 	if s, ok := m.(*sets); ok {
-		can.Watcher = s.watcher
+		can.Watcher, _ = s.base.(Watcher)
 		can.Recent, _ = s.base.(Recent)
 		can.Replayer, _ = s.base.(Replayer) // the replay of such a machine keeps the possible states itself
 	}

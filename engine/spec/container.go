@@ -101,11 +101,7 @@ func (t *machine) accesses(k *Container[any, any], access func(call) Access, ini
 		isBatch := what.Kind == AccessTake && what.List != nil && k.Discipline == NoDiscipline
 		switch {
 		case what.Kind == AccessList, isBatch:
-			list := make([]int32, len(what.List))
-			for i, v := range what.List {
-				list[i] = number(v)
-			}
-			a.List[op] = list
+			a.List[op] = algo.Map(what.List, number)
 		case what.Kind == AccessAdd, what.Kind == AccessTake, what.Kind == AccessPeek:
 			a.Value[op] = number(what.Value)
 		}

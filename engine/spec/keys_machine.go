@@ -24,9 +24,7 @@ func ServiceOf(m Machine) *ondemand.Service {
 
 // keyedMachineOf is like ServiceOf, but builds nothing.
 func keyedMachineOf(m Machine) *keyedMachine {
-	switch m := m.(type) {
-	case *sets:
-		return keyedMachineOf(m.base)
+	switch m := WithoutSets(m).(type) {
 	case *keyedMachine:
 		return m
 	case keyedBranching:

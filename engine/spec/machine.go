@@ -11,6 +11,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // newMachine is Subject.Machine. It picks a type that has the methods of those optional interfaces that the model
@@ -36,7 +37,7 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 	case m.keyed != nil:
 		return newKeyedMachine(t)
 	case m.steps != nil:
-		return &branching{machine: t}
+		return &branching{machine: t, nextStates: map[uint64][]int32{}}
 	// A queue, stack, priority queue or log.
 	case m.access != nil:
 		return contained{replaying{t}}
@@ -127,10 +128,8 @@ func (t *machine) call(op int32) (c call) {
 // gets a class of its own, above those.
 func (t *machine) Class(op int32) int32 {
 	i := t.index[op]
-	if t.view.Info[op] && !t.whole.Info[i] {
-		if t.at(i, &t.scratch).out != nil {
-			return int32(t.whole.N) + i
-		}
+	if t.view.Info[op] && !t.whole.Info[i] && t.at(i, &t.scratch).out != nil {
+		return int32(t.whole.N) + i
 	}
 	return t.classOf(i, &t.scratch)
 }
@@ -214,19 +213,8 @@ func (t *machine) advance(op int32) bool {
 	if t.debug && fingerprint(given) != before {
 		panic(errMutated)
 	}
-	t.chargeForStep(op, ok)
+	t.chargeForStates(op, algo.OneIf(ok))
 	return ok
-}
-
-// chargeForStep tells the Meter of the check, if there is one, about a step that the model has just taken.
-func (t *machine) chargeForStep(op int32, legal bool) {
-	switch {
-	case t.stateMeter.charge == nil:
-	case legal:
-		t.chargeForStates(op, 1)
-	default:
-		t.chargeForStates(op, 0)
-	}
 }
 
 // branching is the Machine of a nondeterministic model: one with Model.Steps.
@@ -243,9 +231,6 @@ func (b *branching) Steps(state, op int32) []int32 {
 		return next
 	}
 	next := b.steps(state, op)
-	if b.nextStates == nil {
-		b.nextStates = map[uint64][]int32{}
-	}
 	b.nextStates[key] = next
 	return next
 }
@@ -256,9 +241,7 @@ func (b *branching) steps(state, op int32) []int32 {
 	b.checkUnchanged(state) // with debug, this panics if the state was modified in place
 	b.cursor.load(state)
 	numbers := b.model.steps(b.machine, b.call(op))
-	if b.stateMeter.charge != nil {
-		b.chargeForStates(op, len(numbers))
-	}
+	b.chargeForStates(op, len(numbers))
 	for _, n := range numbers {
 		b.checkUnchanged(n)
 		b.stateCount = max(b.stateCount, n+1)

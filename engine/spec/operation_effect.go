@@ -15,9 +15,7 @@ func (e *erased) effectOf(index int32, pending bool) history.Effect {
 	if borrowed != nil {
 		defer e.spareVariables.Put(borrowed)
 	}
-	if pending {
-		c.out = nil
-	}
+	c = c.answered(!pending)
 	effect := e.model.effectOf(c)
 	if e.model.effect == nil && e.model.cells.Transactions && effect.Change == history.Writes && e.storesNewValue(i) {
 		effect.Change = history.Changes

@@ -31,10 +31,8 @@ func Product(v *history.View, model func(op int32) int, machine func(model int, 
 	branches := false
 	for _, ops := range members {
 		m := machine(model(ops[0]), v.Slice(ops))
-		nondeterministic := CapabilitiesOf(m).Nondeterministic
 		p.factors = append(p.factors, m)
-		p.branching = append(p.branching, nondeterministic)
-		branches = branches || nondeterministic != nil
+		branches = branches || CapabilitiesOf(m).Nondeterministic != nil
 	}
 	p.factorCount = int32(len(p.factors))
 	if branches {
@@ -46,10 +44,8 @@ func Product(v *history.View, model func(op int32) int, machine func(model int, 
 // product is the Machine that Product returns. State s of factor f has the number s*factorCount + f, and classes
 // are numbered likewise.
 type product struct {
-	view    *history.View
-	factors []Machine
-	// branching has, by factor, the factor itself if it is Nondeterministic, and otherwise nil.
-	branching   []Nondeterministic
+	view        *history.View
+	factors     []Machine
 	factorCount int32
 	// factorOf has the factor of each key, by its code.
 	factorOf []int32
@@ -114,7 +110,7 @@ type branchingProduct struct{ *product }
 
 func (p branchingProduct) Steps(state, op int32) (all []int32) {
 	defer renumberStepError(op)
-	if m := p.branching[state%p.factorCount]; m != nil {
+	if m, branches := p.factors[state%p.factorCount].(Nondeterministic); branches {
 		for _, next := range m.Steps(state/p.factorCount, p.positionIn[op]) {
 			all = append(all, next*p.factorCount+state%p.factorCount)
 		}

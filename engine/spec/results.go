@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // resultFunctions are what the cache needs of a model. They are all nil if the model does not compute results.
@@ -158,7 +159,7 @@ func (t *machine) stepWithSlot(slot *resultSlot, state, op int32) int32 {
 	legal, isKept := t.model.stepAndKeep(t, c, slot.result)
 	slot.isKept = isKept
 	slot.next = -1
-	t.chargeForStep(op, legal)
+	t.chargeForStates(op, algo.OneIf(legal))
 	// A state is numbered only if a legal step leads to it.
 	if legal {
 		slot.next = t.numberState()

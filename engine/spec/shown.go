@@ -40,10 +40,7 @@ func (e *erased) setLabels(s *Subject) {
 		return &l
 	})
 	label := func(i int32, withOutput bool) string {
-		c := e.at(i, new(call))
-		if !withOutput {
-			c.out = nil
-		}
+		c := e.at(i, new(call)).answered(withOutput)
 		if text := labeler().Label(e.whole.FName[e.whole.F[i]], c.in, c.out); text != "" {
 			return text
 		}

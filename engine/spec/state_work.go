@@ -41,10 +41,13 @@ type stateMeter struct {
 	measureAt int
 }
 
-// chargeForStates is called after a step of op that has led to count states, of which the last is in the cursor. The
-// check must have a Meter.
+// chargeForStates tells the Meter of the check, if there is one, about a step of op that has just led to count states, of
+// which the last is in the cursor.
 func (t *machine) chargeForStates(op int32, count int) {
 	m := &t.stateMeter
+	if m.charge == nil {
+		return
+	}
 	work := m.workOfStep()
 	if m.isRepeat {
 		m.isRepeat = false

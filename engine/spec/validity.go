@@ -144,7 +144,7 @@ func (s *kStaleSets) Steps(state, op int32) (next []int32) {
 // may have led to, and an operation is legal when it is in one of them.
 func Deterministic(m Machine) Machine {
 	if base, ok := m.(Nondeterministic); ok {
-		return &sets{base: base, watcher: CapabilitiesOf(m).Watcher}
+		return &sets{base: base}
 	}
 	return m
 }
@@ -159,8 +159,7 @@ func WithoutSets(m Machine) Machine {
 
 // sets is the subset construction (Rabin and Scott, 1959), built as needed.
 type sets struct {
-	base    Nondeterministic
-	watcher Watcher // base, or nil
+	base Nondeterministic
 	stateLists
 }
 

@@ -54,7 +54,7 @@
 
 - rule: An operation whose answer is cut off steps like no other.
   file: machine.go
-  old: 'if t.view.Info[op] && !t.whole.Info[i] {'
+  old: 'if t.view.Info[op] && !t.whole.Info[i] && t.at(i, &t.scratch).out != nil {'
   new: 'if false {'
   test: TestCutForgetsAnswers
 
