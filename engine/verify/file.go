@@ -269,8 +269,7 @@ func (f *FilePart) weak(s *spec.Subject, p *spec.Part) {
 		if x < 0 {
 			return nil
 		}
-		n := idOf(s, x)
-		return &n
+		return new(idOf(s, x))
 	}
 	for _, e := range p.Saw {
 		f.Saw = append(f.Saw, FileSaw{idOf(s, e.Op), id(e.Write)})

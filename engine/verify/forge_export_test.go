@@ -1,6 +1,8 @@
 package verify
 
 import (
+	"slices"
+
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
 )
@@ -20,7 +22,7 @@ func Accepts(s *spec.Subject, level string) (*FilePattern, error) {
 			for i := range int32(s.View.N) {
 				c.at[s.ID(i)] = i
 			}
-			r := &refuter{weak: c, sights: t, causes: map[int32][]int32{}, next: map[int32][]int32{}, step: map[[2]int32]bool{}}
+			r := &refuter{weak: c, sights: t, causes: map[int32][]int32{}, next: map[int32][]int32{}}
 			if r.ofProcess(process, name) != nil {
 				continue
 			}
@@ -56,7 +58,7 @@ func (r *refuter) everyStep() (steps []FileStep) {
 // stepsFor adds a step from a to b for this reason, where there is none yet.
 func (r *refuter) stepsFor(a, b int32, why spec.StepKind) []FileStep {
 	s := FileStep{From: r.sights.subject.ID(a), To: r.sights.subject.ID(b), Why: string(why)}
-	if r.step[[2]int32{a, b}] {
+	if slices.Contains(r.next[a], b) {
 		return nil
 	}
 	reads, afters := []*int64{nil}, []*int64{nil}

@@ -72,9 +72,6 @@ func (e *execution) isDirtySum(x int32, r txnRead) bool {
 // isSumOfSome reports whether r can have found the initial value plus some subset of amounts. It builds all
 // distinct sums, one amount at a time, and sets e.gaveUp if they exceed maxSums.
 func (e *execution) isSumOfSome(r txnRead, amounts []history.Value) bool {
-	plus := func(c content, amount history.Value) content {
-		return c.after(spec.CellUse{Kind: spec.CellAdd, Value: amount})
-	}
 	initial := content{value: e.uses.Initial[r.Cell]}
 	if r.returns(initial) {
 		return true
@@ -83,7 +80,7 @@ func (e *execution) isSumOfSome(r txnRead, amounts []history.Value) bool {
 	known := map[history.Value]bool{initial.value: true}
 	for _, amount := range amounts {
 		for _, sum := range sums { // the sums that this loop appends are not visited
-			sum = plus(sum, amount)
+			sum = sum.after(spec.CellUse{Kind: spec.CellAdd, Value: amount})
 			if r.returns(sum) {
 				return true
 			}

@@ -10,7 +10,6 @@ package verify
 import (
 	"math/big"
 	"slices"
-	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -80,7 +79,7 @@ func (r *txnRead) returns(c content) bool {
 		return slices.Equal(c.elems, r.List)
 	case spec.CellReadSet:
 		elems := slices.Clone(c.elems)
-		sort.Slice(elems, func(i, j int) bool { return history.Compare(elems[i], elems[j]) < 0 })
+		slices.SortFunc(elems, history.Compare)
 		return slices.Equal(elems, r.List)
 	}
 	return c.value == r.Value

@@ -16,7 +16,7 @@ func (c *weak) refuted(p *FilePattern) error {
 	if err != nil {
 		return err
 	}
-	r := &refuter{weak: c, sights: t, causes: map[int32][]int32{}, next: map[int32][]int32{}, step: map[[2]int32]bool{}}
+	r := &refuter{weak: c, sights: t, causes: map[int32][]int32{}, next: map[int32][]int32{}}
 	ops, err := c.at.positions(p.Operations)
 	if err != nil {
 		return err
@@ -50,7 +50,6 @@ type refuter struct {
 	inOrder func(x int32) bool // a member of the order of the process that the proof is about; nil: it is about none
 	causes  map[int32][]int32  // by operation: what comes after it by a step of causality so far
 	next    map[int32][]int32  // and by any step
-	step    map[[2]int32]bool
 }
 
 // ofProcess prepares a proof about the order of one process. At pram, the reads
@@ -132,7 +131,6 @@ func (r *refuter) add(s FileStep) error {
 	if step.Why == spec.StepSession || step.Why == spec.StepSaw {
 		r.causes[step.From] = append(r.causes[step.From], step.To)
 	}
-	r.step[[2]int32{step.From, step.To}] = true
 	return nil
 }
 
@@ -277,7 +275,7 @@ func (r *refuter) circle(ops []int32) error {
 	}
 	for k, x := range ops {
 		y := ops[(k+1)%len(ops)]
-		if !r.step[[2]int32{x, y}] {
+		if !slices.Contains(r.next[x], y) {
 			return fmt.Errorf("no step leads from %s to %s", r.name(x), r.name(y))
 		}
 	}

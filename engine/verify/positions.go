@@ -51,8 +51,7 @@ type positioned struct {
 	// lower position. That is allowed if both saw the same state.
 	isAhead []bool
 	// isMixed marks the operations that may be ahead although no comparison shows it (positions_mixed.go).
-	isMixed  []bool
-	hasMixed bool
+	isMixed []bool
 	// doubt says why some order could be neither admitted nor ruled out, or is "" (positions_doubts.go).
 	doubt string
 }
@@ -87,12 +86,12 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	return p
 }
 
-// findSetbacks sets isAhead, isMixed and hasMixed, and reports whether some session may have gone back.
+// findSetbacks sets isAhead and isMixed, and reports whether some session may have gone back.
 func (p *positioned) findSetbacks() bool {
 	p.findMixed()
 	p.findAhead(leveldef.WriteRead)
 	p.findAhead(leveldef.ReadRead)
-	return p.hasMixed || slices.Contains(p.isAhead, true)
+	return slices.Contains(p.isMixed, true) || slices.Contains(p.isAhead, true)
 }
 
 // isPromised reports whether x has the guarantee that orders a class of pairs.

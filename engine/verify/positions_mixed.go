@@ -9,7 +9,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// findMixed sets isMixed and hasMixed.
+// findMixed sets isMixed.
 func (p *positioned) findMixed() {
 	v := p.view
 	for _, session := range sessions(v) {
@@ -29,7 +29,6 @@ func (p *positioned) findMixed() {
 			p.isMixed[x] = isKeyMixed[v.Key[x]] && !p.occupies(x)
 		}
 	}
-	p.hasMixed = slices.Contains(p.isMixed, true)
 }
 
 // hasOwnLog reports whether x has a position that cannot be compared with any of y.

@@ -47,7 +47,7 @@ func hasObjectOfSeveralKeys(v *history.View) bool {
 
 // replacesGuarantees reports whether a session may go back at a level whose definition forbids that. p may be nil.
 func (p *positioned) replacesGuarantees() bool {
-	return p != nil && p.ofRead != nil && (p.hasMixed || slices.Contains(p.isAhead, true))
+	return p != nil && p.ofRead != nil && (slices.Contains(p.isMixed, true) || slices.Contains(p.isAhead, true))
 }
 
 // hidesSetback reports whether the proof of a violation ignores exact positions that may let a session go back.
@@ -62,15 +62,14 @@ func (f *File) hidesSetback(s *spec.Subject) bool {
 
 // withoutGuarantees returns d, which is max-staleness or a level per operation, with only the bounds of its promises.
 func withoutGuarantees(d leveldef.Definition) leveldef.Definition {
-	details := d
-	if details.Kind() == leveldef.MaxStale {
+	if d.Kind() == leveldef.MaxStale {
 		name, _, _ := strings.Cut(d.Name, "+")
 		bound, _ := leveldef.Define(name) // it is a part of a valid name
 		bound.Name = d.Name
 		return bound
 	}
 	return leveldef.PerOperation(d.Name, func(v *history.View, x int32) spec.Entitlement {
-		entitlement := details.Entitled(v, x)
+		entitlement := d.Entitled(v, x)
 		if promise, hasPromise := entitlement.Promised(); hasPromise {
 			return spec.ReadPromise{Bound: promise.Bound}.Entitlement()
 		}

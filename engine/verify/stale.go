@@ -62,14 +62,10 @@ func (c *checker) refutesBound(core, members []int32) bool {
 			s.initial = t.Held(m.Init(v.Key[0]))
 		}
 	}
-	inCore := map[int32]bool{}
-	for _, op := range core {
-		inCore[op] = true
-	}
 	for x, op := range members {
-		if inCore[op] && v.Read[x] {
+		if inCore := slices.Contains(core, op); inCore && v.Read[x] {
 			s.reads = append(s.reads, int32(x))
-		} else if inCore[op] {
+		} else if inCore {
 			s.writes = append(s.writes, int32(x))
 		}
 	}

@@ -77,12 +77,8 @@ func (f *File) hasSequentialOrder() bool {
 
 // checkWeak is Check for a level without a single order. Its files are not
 // split: causality crosses keys.
-func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bool) (r Result, err error) {
-	defer func() {
-		if err = caught(recover(), err); err != nil {
-			r = Result{}
-		}
-	}()
+func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bool) (_ Result, err error) {
+	defer func() { err = caught(recover(), err) }()
 	switch {
 	case len(f.Oracles) > 0 && l.promises == 0 && f.byPositions == nil:
 		return refuse("level %s has no single order, so it cannot use an oracle", f.Level), nil
@@ -98,8 +94,7 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bo
 		return Result{}, spec.ErrCannotTell
 	}
 	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], file: f, subject: s, extra: extra, at: indexOf(s)}
-	r, err = c.verdict()
-	return f.exhaustWeak(s, extra, r), err
+	return f.exhaustWeak(s, extra, c.verdict()), nil
 }
 
 // weak is one run of checkWeak.
@@ -113,11 +108,11 @@ type weak struct {
 	at      index
 }
 
-func (c *weak) verdict() (Result, error) {
+func (c *weak) verdict() Result {
 	p := c.part
 	kind, err := spec.ParseKind(p.Verdict)
 	if err != nil {
-		return refuse("%v", err), nil
+		return refuse("%v", err)
 	}
 	answered := slices.Contains(c.subject.View.Info, false)
 	timeless := c.level == "regular-weak" && c.subject.View.NoRealTime()
@@ -126,29 +121,29 @@ func (c *weak) verdict() (Result, error) {
 	}
 	switch {
 	case kind == spec.Violation && c.extra != nil && len(p.Cycle)+len(p.Hints) > 0:
-		return c.hintsChecker().cycle(p, c.subject.View.Positions()), nil
+		return c.hintsChecker().cycle(p, c.subject.View.Positions())
 	case len(p.Order) > 0 || len(p.Cycle) > 0:
-		return refuse("level %s has no single order, but the subhistory has an order or a cycle", c.level), nil
+		return refuse("level %s has no single order, but the subhistory has an order or a cycle", c.level)
 	case kind != spec.Consistent && len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0:
-		return refuse("the subhistory has a witness but is not marked consistent"), nil
+		return refuse("the subhistory has a witness but is not marked consistent")
 	case kind != spec.Violation && (p.Exhausted || p.Pattern != nil):
-		return refuse("the subhistory has evidence of a violation but is not marked as one"), nil
+		return refuse("the subhistory has evidence of a violation but is not marked as one")
 	case kind == spec.Unknown:
-		return cannot("the subhistory is unknown: there is nothing to check"), nil
+		return cannot("the subhistory is unknown: there is nothing to check")
 	case (kind == spec.Vacuous) == answered:
-		return refuse("the subhistory cannot be %v (has a completed operation: %v)", kind, answered), nil
+		return refuse("the subhistory cannot be %v (has a completed operation: %v)", kind, answered)
 	case kind == spec.Vacuous:
-		return Result{}, nil
+		return Result{}
 	case kind == spec.Consistent:
-		return c.result(c.consistent()), nil
+		return c.result(c.consistent())
 	case p.Exhausted && p.Pattern != nil:
-		return refuse("the subhistory has two proofs"), nil
+		return refuse("the subhistory has two proofs")
 	case p.Exhausted:
-		return onlySearched(p.Key), nil
+		return onlySearched(p.Key)
 	case p.Pattern == nil:
-		return refuse("the subhistory claims a violation but has no proof"), nil
+		return refuse("the subhistory claims a violation but has no proof")
 	}
-	return c.result(c.refuted(p.Pattern)), nil
+	return c.result(c.refuted(p.Pattern))
 }
 
 // result is the answer that the error means; a model that is not register-like

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 
 	"pinyon/engine/history"
@@ -202,11 +201,8 @@ func (p *piece) follow(m spec.Machine, pasts [][]int32, x int32, window int) (ne
 			next = append(next, longer)
 		}
 	}
-	if len(next) < 2 {
-		return next
-	}
-	sort.Slice(next, func(i, j int) bool { return slices.Compare(next[i], next[j]) < 0 })
-	return slices.CompactFunc(next, func(a, b []int32) bool { return slices.Equal(a, b) })
+	slices.SortFunc(next, slices.Compare)
+	return slices.CompactFunc(next, slices.Equal)
 }
 
 // steps returns the states that may follow state when x happens in it.

@@ -335,7 +335,7 @@
 
 - rule: A circle is closed by steps.
   file: pattern.go
-  old: 'if !r.step[[2]int32{x, y}] {'
+  old: 'if !slices.Contains(r.next[x], y) {'
   new: 'if false {'
   test: TestEveryProof
 
