@@ -119,10 +119,7 @@ func RealTime(v *history.View, s Span) []Source {
 		}
 		return []Source{source}
 	}
-	within := v.Node
-	if s.Within != nil {
-		within = product(s.Within, v.Node)
-	}
+	within := product(s.Within, v.Node)
 	return []Source{
 		{Relation: s.clock(v, times, s.Within), Name: RealTimeName, PerKey: s.PerKey},
 		// Two clocks together are no interval order, so no level is local with them.

@@ -39,7 +39,7 @@ const nearby = 32
 const linkCost = 8
 
 func newChainCover(d *derivation, ops []int32) *chainCover {
-	c := &chainCover{derivation: d, ops: ops}
+	c := &chainCover{derivation: d, ops: ops, links: map[[2]int32][]chainLink{}}
 	var singles []int32
 	for _, op := range ops {
 		if !d.view.Info[op] && !c.insertIntoChain(op) {
@@ -155,9 +155,6 @@ func (c *chainCover) merge(from, to int) {
 func (c *chainCover) link(from, to int, link chainLink) {
 	c.spend(linkCost)
 	pair := [2]int32{int32(from), int32(to)}
-	if c.links == nil {
-		c.links = map[[2]int32][]chainLink{}
-	}
 	links := c.links[pair]
 	if links == nil {
 		c.spend(4 * linkCost) // for the entry of the map

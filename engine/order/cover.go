@@ -3,6 +3,8 @@ package order
 import (
 	"math"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // cover splits the required operations into chains, greedily: each goes to the
@@ -10,14 +12,9 @@ import (
 // them gives valid chains; that of their calls gives few. Once stop says so the
 // rest is left out.
 func (g *Graph) cover(call []int64, stop func() bool) {
-	g.chain, g.pos = make([]int32, g.N), make([]int32, g.N)
-	var offer []int32
-	for i := range int32(g.N) {
-		g.chain[i], g.pos[i] = -1, -1
-		if !g.Optional[i] {
-			offer = append(offer, i)
-		}
-	}
+	g.chain = slices.Repeat([]int32{-1}, g.N)
+	g.pos = slices.Clone(g.chain)
+	offer := slices.DeleteFunc(algo.Identity(g.N), func(x int32) bool { return g.Optional[x] })
 	SortBy(offer, call)
 	ends := g.newChainEnds()
 	for _, x := range offer {

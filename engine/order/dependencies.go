@@ -457,7 +457,11 @@ func (d *Dependencies) precedesInGraph(a, b int32) bool {
 // depends returns a lane through which the component of b depends on that of
 // a, or -1.
 func (d *Dependencies) depends(a, b int32) int {
-	low, known := d.row(d.low, a), d.row(d.known, b)
+	return firstKnownLane(d.row(d.low, a), d.row(d.known, b))
+}
+
+// firstKnownLane returns the first lane whose instance in low is among the dependencies known, or -1.
+func firstKnownLane(low, known []int64) int {
 	for q := range low {
 		if low[q] != OutNever && low[q] <= known[q] {
 			return q
@@ -502,9 +506,6 @@ func (d *Dependencies) Index(list []int32) func(x, floor int32) int32 {
 
 // indexCompleted is Index for the pairs without a pending operation.
 func (d *Dependencies) indexCompleted(list []int32) func(x, floor int32) int32 {
-	if d.replicas == 0 {
-		return func(_, _ int32) int32 { return -1 }
-	}
 	byDependencies := d.indexByDependencies(list)
 	if d.h.Pos == nil && d.batches == nil {
 		return byDependencies
@@ -567,13 +568,6 @@ func (d *Dependencies) indexByDependencies(list []int32) func(x, floor int32) in
 		if t == nil {
 			t = newMinTree(len(list), d.lanes, low)
 		}
-		return t.last(floor, end, func(least []int64) bool {
-			for q, n := range least {
-				if n != OutNever && n <= known[q] {
-					return true
-				}
-			}
-			return false
-		}, exact)
+		return t.last(floor, end, func(least []int64) bool { return firstKnownLane(least, known) >= 0 }, exact)
 	}
 }

@@ -40,9 +40,7 @@ func (d *Dependencies) newStages(v *history.View, succ, members algo.Lists, cell
 	stage := int32(-1)
 	for c := range members.Len() {
 		ops := members.Of(c)
-		if len(ops) > 1 {
-			SortBy(ops, d.h.Seq)
-		}
+		SortBy(ops, d.h.Seq)
 		for k, op := range ops {
 			if k == 0 || d.h.Seq[op] != d.h.Seq[ops[k-1]] {
 				stage += 2

@@ -50,10 +50,7 @@ func (f *Frontier) Ready(x int32) bool {
 			return false
 		}
 	}
-	if f.g.starts == nil {
-		return true
-	}
-	for _, n := range f.g.starts[x] {
+	for _, n := range f.g.needs(x) {
 		if f.Pos[n.chain] < n.count {
 			return false
 		}

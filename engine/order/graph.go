@@ -245,13 +245,11 @@ func newClockIndex(c *Clock, optional []bool) *clockIndex {
 				kept = append(kept, op)
 			}
 		}
-		ix.groups = append(ix.groups, kept)
-	}
-	for _, ops := range ix.groups {
-		SortBy(ops, c.Out)
-		for r, op := range ops {
+		SortBy(kept, c.Out)
+		for r, op := range kept {
 			ix.rank[op] = int32(r)
 		}
+		ix.groups = append(ix.groups, kept)
 	}
 	return ix
 }

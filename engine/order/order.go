@@ -309,10 +309,7 @@ func perKey(rel Relation, v *history.View) Relation {
 	}
 	if c, ok := rel.(*Clock); ok {
 		d := *c
-		d.Within = v.Key
-		if c.Within != nil {
-			d.Within = product(c.Within, v.Key)
-		}
+		d.Within = product(c.Within, v.Key)
 		return &d
 	}
 	return &oneKey{rel, v.Key}
@@ -323,8 +320,11 @@ func together(group []int32) bool {
 	return !slices.ContainsFunc(group, func(g int32) bool { return g < 0 || g != group[0] })
 }
 
-// product numbers the pairs of two groupings; a negative group stays so.
+// product numbers the pairs of two groupings; a negative group stays so. If a is nil, it is one group.
 func product(a, b []int32) []int32 {
+	if a == nil {
+		return b
+	}
 	if together(b) {
 		return a
 	}

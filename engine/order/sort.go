@@ -60,10 +60,9 @@ func radix(ops []int32, key []int64) {
 			return uint64(k-low) + 1
 		}
 	}
-	other := make([]int32, len(ops))
 	width := min(bits.Len(uint(len(ops))), 16)
 	count, mask := make([]int32, 1<<width+1), uint64(1)<<width-1
-	from, to := ops, other
+	from, to := ops, make([]int32, len(ops))
 	for shift := 0; shift < 64 && (uint64(high-low)+2)>>shift > 0; shift += width {
 		clear(count)
 		for _, x := range from {
@@ -79,7 +78,5 @@ func radix(ops []int32, key []int64) {
 		}
 		from, to = to, from
 	}
-	if &from[0] != &ops[0] {
-		copy(ops, from)
-	}
+	copy(ops, from)
 }

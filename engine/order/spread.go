@@ -74,9 +74,7 @@ func (g *Graph) spreadLeast(l *Lengths, line []int32, grows func(x int32) bool) 
 			}
 		}
 		for _, n := range g.needs(x) {
-			if n.count > 0 {
-				raise(x, after(g.Chains[n.chain][n.count-1]))
-			}
+			raise(x, after(g.Chains[n.chain][n.count-1]))
 		}
 		if g.chain[x] >= 0 && g.pos[x] > 0 {
 			raise(x, after(g.Chains[g.chain[x]][g.pos[x]-1]))
@@ -149,7 +147,7 @@ func (g *Graph) spreadMost(l *Lengths, line []int32, grows func(x int32) bool) {
 			}
 		}
 		for _, n := range g.needs(x) {
-			if n.count > 0 && l.Most[x] < limit[n.chain][n.count-1].Key {
+			if l.Most[x] < limit[n.chain][n.count-1].Key {
 				limit[n.chain][n.count-1] = bound{Key: l.Most[x], Value: x}
 			}
 		}

@@ -15,8 +15,8 @@
 
 - rule: Exact order on one node is limited to that node.
   file: clocks.go
-  old: "\twithin := v.Node\n"
-  new: "\twithin := []int32(nil)\n"
+  old: 'product(s.Within, v.Node)'
+  new: 's.Within'
   test: TestEngineEqualsTwin
   package: consistency
   args: [-fuzz.n=10000]
@@ -489,7 +489,7 @@
 - rule: An oracle's clock with groups of its own is limited to one key.
   file: order.go
   old: 'd.Within = product(c.Within, v.Key)'
-  new: 'd.Within = c.Within'
+  new: 'if d.Within == nil { d.Within = v.Key }'
   test: TestOraclesAreLimitedToOneKey
 
 - rule: An oracle that orders operations of different keys forbids splitting.
@@ -541,7 +541,7 @@
 
 - rule: A deadline is passed on through the order of hints.
   file: spread.go
-  old: "\t\tfor _, n := range g.needs(x) {\n\t\t\tif n.count > 0 && l.Most[x]"
+  old: "\t\tfor _, n := range g.needs(x) {\n\t\t\tif l.Most[x]"
   new: "\t\tfor _, n := range g.needs(x) {\n\t\t\tif false && l.Most[x]"
   test: TestLogUnderAnyOrderEqualsSearch
   package: engine/solver/paths
