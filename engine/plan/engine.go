@@ -4,6 +4,7 @@ package plan
 // verdict, or wants to measure a strategy, can have the history decided in another way.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,11 +31,8 @@ var engineNames = []string{"auto", "search", "wing-gong", "brute"}
 
 // ParseEngine returns the engine for a value of --engine. "" means auto.
 func ParseEngine(name string) (Engine, error) {
-	switch i := slices.Index(engineNames, name); {
-	case i >= 0:
+	if i := slices.Index(engineNames, cmp.Or(name, "auto")); i >= 0 {
 		return 1 << i, nil
-	case name == "":
-		return Auto, nil
 	}
 	return 0, fmt.Errorf("unknown engine %q; expected auto, search, wing-gong or brute", name)
 }

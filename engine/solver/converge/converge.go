@@ -93,13 +93,12 @@ type key struct {
 
 	isQuery      []bool // by position: it only asks for the state, and has a result
 	isSettled    []bool
-	firstSettled int32   // the settled read that was called first, or -1
-	firstOfGroup []int32 // likewise, for each group of the clock that has a settled read
+	firstSettled []int32 // the settled read that was called first, for each group of the clock that has one
 }
 
 // Check decides the operations ops of s, which are all those of one key. It must run inside b.Run.
 func Check(b budget.Budget, s *spec.Subject, ops []int32, settling Settling) (Result, error) {
-	k := &key{subject: s, ops: ops, view: s.View.Slice(ops), budget: b, settling: settling, firstSettled: -1}
+	k := &key{subject: s, ops: ops, view: s.View.Slice(ops), budget: b, settling: settling}
 	if len(ops) == 0 {
 		return k.pass(), nil
 	}
@@ -167,27 +166,24 @@ func (k *key) settle(lastNews map[int]int32) {
 		if !k.isSettled[x] {
 			continue
 		}
-		if k.firstSettled < 0 || v.Call[x] < v.Call[k.firstSettled] {
-			k.firstSettled = x
-		}
 		sameGroup := func(y int32) bool { return k.clock.Group(int(y)) == k.clock.Group(int(x)) }
-		if g := slices.IndexFunc(k.firstOfGroup, sameGroup); g < 0 {
-			k.firstOfGroup = append(k.firstOfGroup, x)
-		} else if v.Call[x] < v.Call[k.firstOfGroup[g]] {
-			k.firstOfGroup[g] = x
+		if g := slices.IndexFunc(k.firstSettled, sameGroup); g < 0 {
+			k.firstSettled = append(k.firstSettled, x)
+		} else if v.Call[x] < v.Call[k.firstSettled[g]] {
+			k.firstSettled[g] = x
 		}
 	}
 }
 
 // closes reports whether a write is closed, given the operation whose return shows that it happened, or -1.
 func (k *key) closes(news int32) bool {
-	return news >= 0 && !slices.ContainsFunc(k.firstOfGroup, func(read int32) bool { return !k.precedes(news, read) })
+	return news >= 0 && !slices.ContainsFunc(k.firstSettled, func(read int32) bool { return !k.precedes(news, read) })
 }
 
 // pass returns the result for a key without a violation.
 func (k *key) pass() Result {
 	switch {
-	case k.firstSettled >= 0:
+	case len(k.firstSettled) > 0:
 		return Result{Kind: spec.Consistent}
 	case k.settling.Timed:
 		return Result{Kind: spec.Vacuous, Reason: "no read is marked as final, or began " + k.settling.After.String() +

@@ -48,10 +48,7 @@ func (k *key) checkCounter(t *spec.Tallies) Result {
 		return violated(&Violation{Flaw: Unwritten, Culprit: x, Missed: -1, Needs: adds, OfCounter: true})
 	}
 	k.settle(lastNews)
-	r := k.pass()
-	if k.firstSettled >= 0 {
-		r = k.compareCounts(t, adds)
-	}
+	r := k.compareCounts(t, adds)
 	if r.Kind == spec.Violation {
 		return r
 	}

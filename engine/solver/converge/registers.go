@@ -78,7 +78,7 @@ func (k *key) checkRegisters(registers []*register, wholeReads []int32) Result {
 		}
 	}
 	k.settle(lastNews)
-	if k.firstSettled < 0 {
+	if len(k.firstSettled) == 0 {
 		return k.pass()
 	}
 	settledWhole := slices.DeleteFunc(slices.Clone(wholeReads), func(x int32) bool { return !k.isSettled[x] })

@@ -14,9 +14,7 @@ package jit
 // A turn that gets no farther than to a new dead end has only the blamed listings to join. Any other allows more guesses
 // and more rows. So the turns come to an end: at the latest, every listing is hard and none is left out.
 
-import (
-	"slices"
-)
+import "slices"
 
 const (
 	maxKeysOfPlainRead = 32      // a read of more keys is a listing
@@ -51,13 +49,6 @@ type listings struct {
 	// farthestDeadEnd is the last event at which a guided round has been stuck, and blameCount how many of the latest
 	// guesses have been blamed for that.
 	farthestDeadEnd, blameCount int
-}
-
-func (p *Product) firstPlan() plan {
-	p.listings = listings{
-		isWide: map[int32]bool{}, isHard: map[int32]bool{}, lastFits: map[int32]fit{}, isSparing: map[int32]bool{},
-	}
-	return plan{maxJoinedRows: firstJoinedRows}
 }
 
 // planAfter returns the plan for the round that follows r.

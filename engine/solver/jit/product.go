@@ -32,7 +32,7 @@ type Product struct {
 	inversions
 	joinWeights []float64 // by key; see noteJoins
 
-	pause          func() bool
+	mustStop       func() bool
 	progress       int // how many completed operations have ended, in all rounds together
 	hasMetDeadline bool
 
@@ -42,14 +42,18 @@ type Product struct {
 
 // NewProduct returns a search that is to Decide p.
 func NewProduct(p Problem) *Product {
-	return &Product{Problem: p, inversions: inversions{wasInverted: map[pair]bool{}}}
+	return &Product{
+		Problem: p,
+		listings: listings{
+			isWide: map[int32]bool{}, isHard: map[int32]bool{}, lastFits: map[int32]fit{}, isSparing: map[int32]bool{},
+		},
+		inversions: inversions{wasInverted: map[pair]bool{}},
+	}
 }
-
-func (p *Product) mustStop() bool { return p.pause() }
 
 // Decide implements Decider.
 func (p *Product) Decide(pause func() bool) spec.Kind {
-	p.pause = pause
+	p.mustStop = pause
 	if p.timeline == nil {
 		p.timeline = newTimeline(&p.Problem, func(pairs int) bool {
 			p.cellsHandled += cellsPerPair * int64(pairs)
@@ -58,7 +62,7 @@ func (p *Product) Decide(pause func() bool) spec.Kind {
 		if p.timeline == nil {
 			return spec.Unknown
 		}
-		p.current = p.newRound(p.firstPlan())
+		p.current = p.newRound(plan{maxJoinedRows: firstJoinedRows})
 	}
 	for p.current.run() {
 		r := p.current

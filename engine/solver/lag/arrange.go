@@ -148,10 +148,10 @@ func (a *writeOrder) raiseLimit(lag history.Lag) {
 	}
 }
 
-// forEachReady calls f for each write that real time allows to come next, until f returns false.
-func (a *writeOrder) forEachReady(f func(w int32) bool) {
+// readyWrites yields each write that real time allows to come next.
+func (a *writeOrder) readyWrites(yield func(w int32) bool) {
 	deadline := a.key.end[a.firstToEnd[a.byDeadline.First()]]
-	for w := a.byBegin.First(); w != a.byBegin.End && a.key.begin[w] <= deadline && f(w); {
+	for w := a.byBegin.First(); w != a.byBegin.End && a.key.begin[w] <= deadline && yield(w); {
 		w = a.byBegin.Next(w)
 	}
 }
@@ -162,20 +162,19 @@ func (a *writeOrder) forEachReady(f func(w int32) bool) {
 func (a *writeOrder) placeNext(b *budget.Budget) (least *history.Lag, moved bool) {
 	from := len(a.placed)
 	tried := 0
-	a.forEachReady(func(w int32) bool {
+	for w := range a.readyWrites {
 		lag, ok := a.placeChain(w)
 		tried += 1 + len(a.placed) - from
 		moved = ok && !lag.Exceeds(a.limit)
 		if moved {
 			a.byBegin.Remove(w)
-			return false
+			break
 		}
 		a.unplaceFrom(from)
 		if ok && (least == nil || lagIsLess(lag, *least, a.limit)) {
 			least = new(lag)
 		}
-		return true
-	})
+	}
 	const itemsPerWrite = 8 // to place a write and take it back costs as much as a look at so many items
 	turn.AfterScan(b, itemsPerWrite*tried)
 	return least, moved

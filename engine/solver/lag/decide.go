@@ -131,7 +131,7 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 		return nil
 	}
 	a.assertStuckForCertain()
-	// The proof has each write that real time allows to come next (forEachReady), with the readers that constrain it.
+	// The proof has each write that real time allows to come next (readyWrites), with the readers that constrain it.
 	// With chains it also has the last placed write, whose chain may be what cannot continue.
 	var writes, ops []int32
 	if a.hasChains {
@@ -139,10 +139,7 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 	}
 	// Some write is unplaced: the linked list byDeadline, which ends at End, is not empty.
 	if a.byDeadline.First() != a.byDeadline.End {
-		a.forEachReady(func(w int32) bool {
-			writes = append(writes, w)
-			return true
-		})
+		writes = slices.AppendSeq(writes, a.readyWrites)
 	}
 	for _, w := range writes {
 		ops = append(ops, w, a.firstToEnd[w])

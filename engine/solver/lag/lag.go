@@ -352,10 +352,9 @@ type readQuery struct {
 func (l *writeIndex) prepare(place, end []int64) {
 	order.SortBy(l.writes, place)
 	l.place = place
-	l.firstToEnd = make([]int32, len(l.writes))
-	for i := len(l.writes) - 1; i >= 0; i-- {
-		l.firstToEnd[i] = l.writes[i]
-		if i+1 < len(l.writes) && end[l.firstToEnd[i+1]] < end[l.writes[i]] {
+	l.firstToEnd = slices.Clone(l.writes)
+	for i := len(l.writes) - 2; i >= 0; i-- {
+		if end[l.firstToEnd[i+1]] < end[l.writes[i]] {
 			l.firstToEnd[i] = l.firstToEnd[i+1]
 		}
 	}

@@ -67,11 +67,10 @@ func (k *Key) findSources(b budget.Budget, sourceOf []int32) *sources {
 		next:           slices.Repeat([]int32{-1}, n),
 		afterInSession: slices.Repeat([]int32{-1}, n),
 		afterInHints:   slices.Repeat([]int32{-1}, n),
-		firstToEnd:     make([]int32, n),
+		firstToEnd:     algo.Identity(n),
 		lastReader:     slices.Repeat([]int32{-1}, n),
 	}
 	for x := range int32(n) {
-		s.firstToEnd[x] = x
 		if k.view.Read[x] {
 			s.reads = append(s.reads, x)
 			s.markTookEffect(s.sourceOf[x])
