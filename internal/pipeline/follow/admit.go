@@ -37,9 +37,7 @@ func (s *stream) admitLines() (*window, error) {
 			if w.call(i) < k.horizon {
 				late = append(late, lateOp{key: k, call: w.call(i), end: w.end(i)})
 			}
-			if op, ok := s.reviveRequest(w, i); ok {
-				late = append(late, op)
-			}
+			late = append(late, s.reviveRequest(w, i)...)
 		}
 		// A completion is new until noteCompletion has marked its line as counted.
 		if !w.inFlight(i) && !w.doneLine(i).counted {

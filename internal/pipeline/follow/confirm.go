@@ -66,10 +66,9 @@ func (s *stream) findViolation(ctx context.Context, keys []*keyState, lenient, f
 // newCheckOfKeys prepares a check of some keys alone, in a window of its own, but does not run it. A lenient check
 // starts from an unknown state, and also has the consumed operations. The result is nil if the lines do not parse.
 func (s *stream) newCheckOfKeys(keys []*keyState, lenient, final bool) *windowCheck {
-	chosen := map[*keyState]bool{}
+	chosen := algo.Set(keys)
 	var lines []line
 	for _, k := range keys {
-		chosen[k] = true
 		if lenient {
 			lines = append(lines, k.consumed...)
 		}

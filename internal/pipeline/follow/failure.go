@@ -10,7 +10,6 @@ import (
 	"errors"
 	"slices"
 
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
@@ -23,12 +22,6 @@ type badLineError struct {
 }
 
 func (b badLineError) Unwrap() error { return b.error }
-
-// isMissingCall reports whether err is the parser's complaint about a completion whose call is not in the window.
-func isMissingCall(err error) bool {
-	malformed, ok := errors.AsType[*history.Error](err)
-	return ok && malformed.NoCall
-}
 
 // resultForError returns the final result for the error of a round, or nil if the stream should wait for more lines.
 // It waits for at most s.shortHistory lines after the error first appeared.

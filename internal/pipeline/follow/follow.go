@@ -163,6 +163,5 @@ func (f *follower) lastLine(ctx context.Context, t *tail, hasLines bool) (last s
 		return last, unfinished
 	}
 	f.notify("ignored the incomplete last line")
-	unfinished = cmp.Or(unfinished, errs.ErrMalformed)
-	return "", unfinished
+	return "", cmp.Or(unfinished, errs.ErrMalformed)
 }

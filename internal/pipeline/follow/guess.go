@@ -352,9 +352,7 @@ func (s *stream) failsWithoutHints(ctx context.Context, keys []*keyState, lenien
 func limitSearch(o *pipeline.Options, ops int) {
 	const statesPerOp = 20
 	limit := int64(statesPerOp * (ops + 1))
-	if o.Engine.MaxStates == 0 || limit < o.Engine.MaxStates {
-		o.Engine.MaxStates = limit
-	}
+	o.Engine.MaxStates = min(cmp.Or(o.Engine.MaxStates, limit), limit)
 }
 
 // doubtGuess is called when the problems can wait no longer, because the input has ended or memory is full. It

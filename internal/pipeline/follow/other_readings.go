@@ -34,10 +34,8 @@ const (
 
 // noteDiscarded records that a completed operation of the key with the name f is discarded.
 func (c *cutState) noteDiscarded(f string) {
-	if !slices.Contains(c.discardedNames, f) {
-		// The undo log may share the list, so it must not grow in place.
-		c.discardedNames = append(slices.Clip(c.discardedNames), f)
-	}
+	// The undo log may share the list, so it must not grow in place.
+	c.discardedNames = algo.AppendNew(slices.Clip(c.discardedNames), f)
 }
 
 // restsOn reports whether the reading r is about operations of the key that were discarded.

@@ -40,7 +40,7 @@ func (s *stream) noteOverdue(call *line) {
 // window. If so, it removes the cause of that error.
 func (s *stream) mendMissingCall(err error) bool {
 	e, ok := errors.AsType[*history.Error](err)
-	if !ok || !isMissingCall(err) {
+	if !ok || !e.NoCall {
 		return false
 	}
 	at := slices.IndexFunc(s.lines, func(l line) bool {

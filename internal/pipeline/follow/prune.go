@@ -40,13 +40,11 @@ type pruner struct {
 
 // prune marks the lines that the keys that passed the check c no longer need. For each key that it changes, it saves
 // the previous cutState in before.
-func (s *stream) prune(
-	ctx context.Context, w *window, c *windowCheck, passed []passedKey, before map[*keyState]cutState,
-) {
+func (s *stream) prune(ctx context.Context, c *windowCheck, passed []passedKey, before map[*keyState]cutState) {
 	if !s.isLong || s.whyKeepAll != "" || len(passed) == 0 {
 		return
 	}
-	s.keepBeginning(w)
+	s.keepBeginning(c.window)
 	// Save the warnings and notices of c for the final result.
 	s.keepRemarks(ctx, c)
 	// If an oracle may be guessed later, a key is cut only if it passes with that oracle too; see guess.go.
@@ -54,8 +52,8 @@ func (s *stream) prune(
 		c = hinted
 		passed = s.alsoPassed(hinted, passed)
 	}
-	s.abandonOldRequests(w)
-	p := &pruner{stream: s, window: w, check: c, view: c.plainSubject.View, readHorizon: s.horizon(), before: before}
+	s.abandonOldRequests(c.window)
+	p := &pruner{stream: s, window: c.window, check: c, view: c.plainSubject.View, readHorizon: s.horizon(), before: before}
 	p.dropped = make([]bool, p.view.N)
 	// The model may panic in a state that the check never reached. Then the remaining operations are kept, since
 	// discarding is only an optimization.

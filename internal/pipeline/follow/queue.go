@@ -12,10 +12,10 @@ package follow
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -46,8 +46,7 @@ func (q *queuedLists) learnName(model *models.Entry, f string) {
 	if _, known := q.enqueues[f]; known {
 		return
 	}
-	letters := strings.NewReplacer("-", "", "_", "", " ", "", "?", "", "!", "", "(", "", ")", "")
-	name := letters.Replace(strings.ToLower(f))
+	name := opname.Squeeze(f)
 	means := func(verb string) bool {
 		return slices.ContainsFunc(model.Ops, func(op models.OpDoc) bool {
 			return op.F == verb && (name == verb || name == "try"+verb || slices.Contains(op.Aliases, name))

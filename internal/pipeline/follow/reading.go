@@ -194,9 +194,7 @@ func (s *stream) rereadSamples(c *windowCheck) (changed bool) {
 // meaningsOfSamples lets the model decode the samples as one history. It returns the text of each, by its index,
 // and whether the model decoded each without regard to the others.
 func (s *stream) meaningsOfSamples(header history.Header) (meanings map[int64]string, separable bool) {
-	h := history.NewRaw(len(s.samples.ops))
-	h.Format = "native"
-	h.Header = header
+	h := historyOf(header, nil)
 	for index, op := range s.samples.ops {
 		if s.spansKeys && op.Key == "" { // an operation that spans keys cannot be decoded alone
 			continue

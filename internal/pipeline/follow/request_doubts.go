@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/remark"
@@ -73,9 +74,8 @@ func (s *stream) noteDoubts(w *window, r *windowRequest, known knownRequest) (la
 	}
 	for _, i := range r.attempts {
 		if client := w.clientOf(i); client != known.client {
-			if d := s.requests.doubt(w, r, i); !slices.Contains(d.otherClients, client) {
-				d.otherClients = append(d.otherClients, client)
-			}
+			d := s.requests.doubt(w, r, i)
+			d.otherClients = algo.AppendNew(d.otherClients, client)
 		}
 		if w.Outcome(i) != history.OK || known.staysApart {
 			continue

@@ -192,20 +192,20 @@ func (s *stream) lacksFirstCall(r *windowRequest) bool {
 }
 
 // reviveRequest returns a lateOp if the new operation i of w retries an abandoned request.
-func (s *stream) reviveRequest(w *window, i int) (late lateOp, ok bool) {
+func (s *stream) reviveRequest(w *window, i int) []lateOp {
 	r := w.requestOf(i)
 	if r == nil || w.Outcome(i) == history.Fail || !s.requests.all[r.digest].isAbandoned {
-		return lateOp{}, false
+		return nil
 	}
 	known := s.requests.all[r.digest]
 	known.isAbandoned = false
 	s.requests.all[r.digest] = known
 	if known.isIdle {
-		return lateOp{key: w.key(i), call: known.calledAt, end: history.Never}, true
+		return []lateOp{{key: w.key(i), call: known.calledAt, end: history.Never}}
 	}
 	const why = "a request without an answer was retried after the operations from its time had been discarded; " +
 		"check the finished history without --follow"
-	return lateOp{key: w.key(i), call: known.calledAt, end: known.calledAt, why: why}, true
+	return []lateOp{{key: w.key(i), call: known.calledAt, end: known.calledAt, why: why}}
 }
 
 // releasePendingRead reports whether a cut at the horizon may drop the pending read i, and takes note if so. A request

@@ -95,7 +95,7 @@ func (s *stream) checkAndPrune(ctx context.Context, final bool) (checks []*windo
 			// A cut holds only under the chosen reading of the results. It could make another reading fail, and so
 			// turn an ambiguity into a violation.
 			if !final && turn < maxPruningTurns && c.Ambiguity == nil {
-				s.prune(ctx, w, c, passed, before)
+				s.prune(ctx, c, passed, before)
 			}
 		}
 		s.removeMarkedLines(w, before)

@@ -26,8 +26,7 @@ type sharedFacts struct {
 func (s *stream) hintsAreOrdered(c *windowCheck) bool {
 	if c.shared.hintsAreOrdered == nil {
 		// newCutter prepares c for package discard, and returns nil if that refuses the hints.
-		ordered := s.newCutter(context.Background(), c) != nil
-		c.shared.hintsAreOrdered = &ordered
+		c.shared.hintsAreOrdered = new(s.newCutter(context.Background(), c) != nil)
 	}
 	return *c.shared.hintsAreOrdered
 }

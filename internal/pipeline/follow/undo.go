@@ -109,9 +109,8 @@ func (l line) detached() line {
 // undo log. Lines that have moved on to keyState.consumed stay there. It reports whether anything changed.
 func (s *stream) restoreKeys(keys []*keyState) bool {
 	linesBefore := len(s.lines)
-	restoring := map[*keyState]bool{}
+	restoring := algo.Set(keys)
 	for _, k := range keys {
-		restoring[k] = true
 		s.lines = append(s.lines, k.withheld...) // the next parse sorts them into place
 		k.withheld = nil
 		k.withheldValues = nil

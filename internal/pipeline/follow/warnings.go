@@ -28,9 +28,7 @@ type remarks struct {
 
 // gapsAreUnusable reports whether some window has shown that the gaps in the log prove nothing, as when two writes
 // share a position.
-func (r *remarks) gapsAreUnusable() bool {
-	return slices.ContainsFunc(r.warnings, remark.GapsUnusable.Is)
-}
+func (r *remarks) gapsAreUnusable() bool { return remark.GapsUnusable.In(r.warnings) }
 
 // ownWarnings returns the warnings of c without those about a guessed oracle, which the evidence of the whole stream
 // gives again (guess.go).
@@ -42,8 +40,7 @@ func (c *windowCheck) ownWarnings() []spec.Remark {
 
 // noticesMergedBy returns the notices of c whose kinds are merged in this way.
 func (c *windowCheck) noticesMergedBy(merge remark.Merge) []spec.Remark {
-	in := &c.Report
-	all := slices.Concat(in.Notices(), in.Verdict.Notices())
+	all := slices.Concat(c.Report.Notices(), c.Report.Verdict.Notices())
 	return slices.DeleteFunc(all, func(n spec.Remark) bool { return remark.KindOf(n.Code).Merge != merge })
 }
 

@@ -91,8 +91,7 @@ const firstBodyLine = 2
 func (s *stream) parse(lines []line) (w *window, err error) {
 	sortLines(lines)
 	w = &window{lines: lines, destinations: make([]destination, len(lines))}
-	var pieces []*history.Raw // one for each file
-	from := 0                 // lines[from:to] are those of one file
+	from := 0 // lines[from:to] are those of one file
 	for file, f := range s.files {
 		text := append(s.parseBuffer[:0], f.header...)
 		to := from
@@ -105,15 +104,14 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 			return nil, withRealLineNumbers(err, int32(file), lines[from:to])
 		}
 		w.addPiece(f, h, from)
-		pieces = append(pieces, h)
+		w.pieces = append(w.pieces, h)
 		from = to
 	}
-	w.pieces = pieces
-	w.Raw = pieces[0]
-	if len(pieces) > 1 {
+	w.Raw = w.pieces[0]
+	if len(w.pieces) > 1 {
 		// The headers may disagree only on what the options override. namesByFile puts the file's name into that
 		// of every process.
-		w.Raw, err = merge.Pieces(pieces, s.userOptions.OverriddenFields(), s.namesByFile)
+		w.Raw, err = merge.Pieces(w.pieces, s.userOptions.OverriddenFields(), s.namesByFile)
 	}
 	if err == nil {
 		s.userOptions.SettleTimeouts(&w.Header)
@@ -205,7 +203,7 @@ func withRealLineNumbers(err error, file int32, lines []line) error {
 			return "line " + strconv.Itoa(realNumber(n))
 		})
 		// Only a completion without a call can be mended, by a late line with the call.
-		if !isMissingCall(err) {
+		if !e.NoCall {
 			return badLineError{error: err, at: linePos{number: int64(e.Line), file: file}}
 		}
 	}

@@ -227,15 +227,3 @@ func (o object) clocksOfKey() []*order.Clock {
 func hasHint(c *order.Clock, x int32) bool {
 	return c.In[x] != order.InNever && (c.Within == nil || c.Within[x] >= 0)
 }
-
-// appendSuccessors appends the states to which operation x can lead from a state: none if x is illegal there.
-// many is m itself if m is nondeterministic, and otherwise nil.
-func appendSuccessors(states []int32, m spec.Machine, many spec.Nondeterministic, state, x int32) []int32 {
-	if many != nil {
-		return append(states, many.Steps(state, x)...)
-	}
-	if next, ok := m.Step(state, x); ok {
-		return append(states, next)
-	}
-	return states
-}

@@ -13,6 +13,7 @@ package discard
 // time does not imply that, so each process then keeps its own outermost reads.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -69,16 +70,8 @@ func (r *register) innerReads(reads []int32) []int32 {
 		}
 		// out and in give c.Out and c.In of an operation.
 		out, in := clockSides(c)
-		first := reads[0]
-		last := reads[0]
-		for _, x := range reads {
-			if out(x) < out(first) {
-				first = x
-			}
-			if in(x) > in(last) {
-				last = x
-			}
-		}
+		first := slices.MinFunc(reads, func(a, b int32) int { return cmp.Compare(out(a), out(b)) })
+		last := slices.MaxFunc(reads, func(a, b int32) int { return cmp.Compare(in(a), in(b)) })
 		outermostByHints = append(outermostByHints, first, last)
 	}
 	// A read that ties with an outermost one, within the clock skew, stays as well. At a tie, the order of its

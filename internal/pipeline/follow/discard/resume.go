@@ -151,8 +151,11 @@ func (m *multiStartMachine) Steps(state, op int32) (next []int32) {
 			next = append(next, m.number(b))
 			continue
 		}
-		// These are the next states of the base: none if op is illegal.
-		for _, s := range appendSuccessors(nil, m.base, m.baseSteps, b.state, op) {
+		if m.baseSteps != nil {
+			for _, s := range m.baseSteps.Steps(b.state, op) {
+				next = append(next, m.number(branch{start: b.start, state: s}))
+			}
+		} else if s, ok := m.base.Step(b.state, op); ok {
 			next = append(next, m.number(branch{start: b.start, state: s}))
 		}
 	}
