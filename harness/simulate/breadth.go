@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"pinyon"
+	"pinyon/internal/algo"
 )
 
 var errMaxStates = errors.New("reached --max-states; raise it, lower --depth, or use --walks")
@@ -48,7 +49,7 @@ func (t *historyNode) events() (events []Event) {
 // merged. The state alone would not do: whether a result is wrong depends on what clients saw before.
 type runEnd struct {
 	// state is an index into search.states.
-	state   int
+	state   int32
 	history *historyNode
 }
 
@@ -67,7 +68,7 @@ type search[S any] struct {
 	// states has each distinct state once.
 	states []S
 	// stateNumbers maps the stateKey of a state to its index in states.
-	stateNumbers map[any]int
+	stateNumbers map[any]int32
 	// historyNodes has the nodes of the prefix tree, except the root.
 	historyNodes map[historyEdge]*historyNode
 	seen         map[runEnd]struct{}
@@ -83,7 +84,7 @@ func (p Protocol[S]) breadthFirst(ctx context.Context, c *checker, o Options, t 
 	s := &search[S]{
 		tally:        t,
 		steps:        p.newSteps(),
-		stateNumbers: map[any]int{},
+		stateNumbers: map[any]int32{},
 		historyNodes: map[historyEdge]*historyNode{},
 		seen:         map[runEnd]struct{}{},
 	}
@@ -143,12 +144,9 @@ func (s *search[S]) addIfNew(r run) {
 }
 
 // stateNumber returns the index of state in s.states, and adds the state if it is new.
-func (s *search[S]) stateNumber(state S) int {
-	key := s.steps.stateKey(state)
-	n, ok := s.stateNumbers[key]
-	if !ok {
-		n = len(s.states)
-		s.stateNumbers[key] = n
+func (s *search[S]) stateNumber(state S) int32 {
+	n, isNew := algo.Number(s.stateNumbers, s.steps.stateKey(state))
+	if isNew {
 		s.states = append(s.states, state)
 	}
 	return n

@@ -6,12 +6,11 @@ package simulate
 import (
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"pinyon"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -114,7 +113,7 @@ func (r *Result) writeCoverage(w io.Writer) {
 	if len(c.Fired) > 0 {
 		fmt.Fprintln(w, "steps taken:")
 	}
-	for _, label := range slices.Sorted(maps.Keys(c.Fired)) {
+	for _, label := range algo.SortedKeys(c.Fired) {
 		if n := c.Fired[label]; n > 0 {
 			fmt.Fprintf(w, "  %s\t%d\n", label, n)
 		} else {

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/ondemand"
 )
 
@@ -87,11 +88,8 @@ func (e *Of) declaredAccesses(count int) *Accesses {
 	numberOf := map[cell]int32{}
 	number := func(x int32, names ...history.Value) (keys []int32) {
 		for _, name := range names {
-			c := cell{object: v.Key[x], name: name}
-			if _, isNumbered := numberOf[c]; !isNumbered {
-				numberOf[c] = int32(len(v.KeyName) + len(numberOf))
-			}
-			keys = append(keys, numberOf[c])
+			n, _ := algo.Number(numberOf, cell{object: v.Key[x], name: name})
+			keys = append(keys, int32(len(v.KeyName))+n)
 		}
 		return keys
 	}

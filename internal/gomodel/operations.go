@@ -18,12 +18,11 @@ import (
 type OperationReader struct {
 	view  *history.View
 	codec *govalue.Codec
-	hints []hintField
+	hints []hintField // by the index of the field
 }
 
 // hintField is a field of the user's struct of hints.
 type hintField struct {
-	index      int
 	name       string // of the hint
 	isOptional bool
 	column     *history.Column
@@ -54,7 +53,7 @@ func NewOperationReader(v *history.View, hints reflect.Type) (*OperationReader, 
 	r := &OperationReader{view: v, codec: govalue.NewCodec()}
 	for i, name := range names {
 		isOptional := hints.Field(i).Type.Kind() == reflect.Pointer
-		r.hints = append(r.hints, hintField{index: i, name: name, isOptional: isOptional, column: v.Hints[name]})
+		r.hints = append(r.hints, hintField{name: name, isOptional: isOptional, column: v.Hints[name]})
 	}
 	return r, nil
 }
@@ -80,8 +79,8 @@ func isRecorded(column *history.Column, op int32) bool {
 // ReadHints stores the hints of op in the struct that p points to.
 func (r *OperationReader) ReadHints(op int32, p any) error {
 	hints := reflect.ValueOf(p).Elem()
-	for _, field := range r.hints {
-		variable := hints.Field(field.index)
+	for i, field := range r.hints {
+		variable := hints.Field(i)
 		if n, isInt := field.column.Int(op); isInt && variable.CanInt() && !variable.OverflowInt(n) {
 			variable.SetInt(n)
 		} else if value := hintValue(field.column, op); value != history.Absent {
@@ -107,8 +106,7 @@ func hintValue(column *history.Column, op int32) history.Value {
 		return history.Int(n)
 	}
 	if list, ok := column.List(op); ok {
-		elements := algo.Map(list, history.Int)
-		return history.Array(elements...)
+		return history.Array(algo.Map(list, history.Int)...)
 	}
 	if object, ok := column.Object(op); ok {
 		var members []history.Member

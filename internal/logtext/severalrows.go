@@ -6,11 +6,11 @@ package logtext
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/reading"
 )
 
@@ -98,9 +98,6 @@ func (schema Schema) RowsRead(s Statement, result history.Value) ([]RowRead, err
 		}
 		values[name] = cells[1].Value
 	}
-	var reads []RowRead
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		reads = append(reads, RowRead{Key: s.Table + "/" + name, Value: values[name]})
-	}
-	return reads, nil
+	readOf := func(name string) RowRead { return RowRead{Key: s.Table + "/" + name, Value: values[name]} }
+	return algo.Map(algo.SortedKeys(values), readOf), nil
 }

@@ -7,13 +7,13 @@ package logtext
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/reading"
 )
 
@@ -73,8 +73,7 @@ var patterns = sync.OnceValue(func() map[string]*regexp.Regexp {
 })
 
 var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one column is understood, with literals " +
-	"and " +
-	"a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
+	"and a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
 
 // ParseStatement splits a statement. parameters are the values of its placeholders, such as ?, $1 and :id.
 func ParseStatement(text string, parameters []reading.Part) (Statement, error) {
@@ -311,7 +310,7 @@ func (schema Schema) Split(s Statement) (verb, key string, input []string, err e
 		known = s.Assigned
 	}
 	key = s.Table
-	for _, column := range slices.Sorted(maps.Keys(table.compared)) {
+	for _, column := range algo.SortedKeys(table.compared) {
 		if column == table.value {
 			continue
 		}

@@ -116,9 +116,8 @@ func plainValue(v history.Value) any {
 	if s, ok := v.Str(); ok {
 		return s
 	}
-	var parts []any
 	elements, _ := v.Elems()
-	parts = algo.Map(elements, plainValue)
+	parts := algo.Map(elements, plainValue)
 	members, _ := v.Members()
 	for _, member := range members {
 		parts = append(parts, plainValue(member.Key), plainValue(member.Value))

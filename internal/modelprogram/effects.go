@@ -43,7 +43,7 @@ func (s selection) mayHave(f string, out history.Value) bool {
 func (d *description) setEffects(values []string) error {
 	for i, target := range []*selection{&d.reads, &d.readsWhole, &d.deletes, &d.unnumbered, &d.refusable} {
 		field := effectFields[i]
-		if values[i] == "" || values[i] == "null" {
+		if !isGiven(values[i]) {
 			continue
 		}
 		*target = parseSelection(values[i])

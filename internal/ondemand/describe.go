@@ -9,17 +9,15 @@ import (
 
 // Describe returns the values of some keys, in the form of a JSON object. A key that does not exist has the value null.
 func (t *Table) Describe(values Values, keys []int32) string {
-	return JoinObject(func(yield func(string, any) bool) {
-		for _, key := range keys {
-			text := "null"
-			if value := t.Value(values(key)); value != nil {
-				text = fmt.Sprint(value)
-			}
-			if !yield(t.Name(key), text) {
-				return
-			}
+	object := []byte{'{'}
+	for _, key := range keys {
+		text := "null"
+		if value := t.Value(values(key)); value != nil {
+			text = fmt.Sprint(value)
 		}
-	})
+		object = appendMember(object, t.Name(key), text)
+	}
+	return string(append(object, '}'))
 }
 
 // DescribeKeysOf is Describe for the keys that op touches if they have the values from. It names only the first few.

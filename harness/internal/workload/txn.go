@@ -76,7 +76,7 @@ func (g *Generator) transaction(f string) Operation {
 		}
 		// g.WriteStep is the model's verb for a write, such as "append" or "w".
 		if f == "write" || f != "read" && g.rng.IntN(2) == 0 {
-			steps[i] = history.Array(history.String(g.WriteStep), g.pool.pick(slot, true), g.value())
+			steps[i] = stepOf(g.WriteStep, g.pool.pick(slot, true), g.value())
 		} else {
 			steps[i] = readStep(g.pool.pick(slot, false))
 		}
@@ -85,6 +85,4 @@ func (g *Generator) transaction(f string) Operation {
 }
 
 // readStep returns the step of a transaction that reads a key.
-func readStep(key history.Value) history.Value {
-	return history.Array(history.String("r"), key, history.Null)
-}
+func readStep(key history.Value) history.Value { return stepOf("r", key, history.Null) }

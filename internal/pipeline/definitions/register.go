@@ -54,12 +54,9 @@ func (k *kind[T]) Registered() map[string]T {
 }
 
 // List returns the program's own definitions, sorted by name.
-func (k *kind[T]) List() (list []T) {
+func (k *kind[T]) List() []T {
 	defs := k.Registered()
-	for _, name := range algo.SortedKeys(defs) {
-		list = append(list, defs[name])
-	}
-	return list
+	return algo.Map(algo.SortedKeys(defs), func(name string) T { return defs[name] })
 }
 
 // Register adds def for the rest of the program. It takes the place of a built-in model or oracle of that name, so that

@@ -65,8 +65,8 @@ func Classify(err error) error {
 
 // modelStopped reports whether a YAML model met a value of the wrong kind, or a model program failed.
 func modelStopped(err error) bool {
-	var step *spec.StepError
-	if !errors.As(err, &step) {
+	step, ok := errors.AsType[*spec.StepError](err)
+	if !ok {
 		return false
 	}
 	cause, ok := step.Cause.(error)

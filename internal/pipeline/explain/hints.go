@@ -110,10 +110,8 @@ func NoteRepeatedValues(rep *report.Input) {
 // dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the
 // guess already says why. Otherwise the user would read the same news twice.
 func dropNoticeOfNoHints(r *decide.Result) {
-	rep := &r.Report
-	notices := rep.Notices()
-	if len(r.Guess.Warnings()) > 0 || slices.ContainsFunc(notices, remark.InferredOracle.Is) {
-		rep.Verdict.DropRemarks(remark.NoHintsUsed.Is)
+	if len(r.Guess.Warnings()) > 0 || remark.InferredOracle.In(r.Report.Notices()) {
+		r.Report.Verdict.DropRemarks(remark.NoHintsUsed.Is)
 	}
 }
 
@@ -217,7 +215,7 @@ func MissingHints(r *decide.Result) (warnings []spec.Remark) {
 	recorded := r.Report.Subject.View.Hints
 	unused := hints.Ordering(recorded)
 	for _, oracle := range r.Report.CheckedOracles {
-		unused = slices.DeleteFunc(unused, func(name string) bool { return slices.Contains(oracle.Hints, name) })
+		unused = algo.Minus(unused, oracle.Hints)
 	}
 	for _, oracle := range r.Report.CheckedOracles {
 		for _, name := range oracle.Hints {
@@ -252,10 +250,7 @@ func noteHintsWithoutOracle(r *decide.Result) {
 	case rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
 		return
 	}
-	wordsOfLevel := definitions.WordsOf(r.Definitions.Level)
-	names := slices.DeleteFunc(hints.Ordering(rep.Subject.View.Hints), func(name string) bool {
-		return slices.Contains(wordsOfLevel, name)
-	})
+	names := algo.Minus(hints.Ordering(rep.Subject.View.Hints), definitions.WordsOf(r.Definitions.Level))
 	if len(names) == 0 {
 		return
 	}

@@ -70,10 +70,7 @@ func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
 		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
 	}
 	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s", c.Oracle, lack)
-	unknown := slices.DeleteFunc(Ordering(hints), func(name string) bool {
-		return slices.Contains(oracle.Hints, name)
-	})
-	if len(unknown) > 0 {
+	if unknown := algo.Minus(Ordering(hints), oracle.Hints); len(unknown) > 0 {
 		return notice + ". That oracle does not know " + anomaly.Clip(Quoted(unknown), 80) +
 			"; to write your own, see pinyon help oracles"
 	}

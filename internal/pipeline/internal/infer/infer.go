@@ -134,14 +134,11 @@ func newInference(h *history.Raw, o Given, store *jepsenStore) *inference {
 // knowsAllOperations reports whether e has every operation of the history: by its own name, or, if byAlias is set,
 // also by an alias.
 func (inf *inference) knowsAllOperations(e models.Entry, byAlias bool) bool {
-	for _, f := range inf.opNames {
+	return algo.All(inf.opNames, func(f string) bool {
 		same := func(name string) bool { return normalizedName(name) == normalizedName(f) }
 		matches := func(op models.OpDoc) bool { return same(op.F) || byAlias && slices.ContainsFunc(op.Aliases, same) }
-		if !slices.ContainsFunc(e.Ops, matches) {
-			return false
-		}
-	}
-	return true
+		return slices.ContainsFunc(e.Ops, matches)
+	})
 }
 
 // normalizedName is a name without its case and punctuation.

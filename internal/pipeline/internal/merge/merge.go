@@ -98,14 +98,12 @@ func mergeLogs(
 		}
 		l.addReport(rep, first)
 	}
-	if shared != history.Absent {
-		rep.Warnings = append(rep.Warnings, fmt.Sprintf("process %s appears in several files; "+
-			"each file's processes count as separate clients", shared.Label()))
-	}
 	for _, l := range logs {
 		l.addEvents(all, shared != history.Absent)
 	}
 	if shared != history.Absent {
+		rep.Warnings = append(rep.Warnings, fmt.Sprintf("process %s appears in several files; "+
+			"each file's processes count as separate clients", shared.Label()))
 		qualifyNotes(all, logs)
 	}
 	rep.Keys = len(history.NewView(all).KeyName)
