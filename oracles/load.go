@@ -148,27 +148,8 @@ func (l *loader) choice(root *strictyaml.Node, key string, words ...string) (int
 }
 
 func (l *loader) header(root *strictyaml.Node) (err error) {
-	n, version := root.Get("oracle"), root.Get("version")
-	if n == nil {
-		return l.At(root, "missing key oracle (the oracle's name)")
-	}
-	if l.doc.name, err = l.Word(n, "the oracle's name"); err != nil {
-		return err
-	}
-	if !isName(l.doc.name) {
-		return l.At(n, "invalid oracle name %q: use only letters, digits, - _ and .", l.doc.name)
-	}
-	if version == nil {
-		return l.At(root, "missing key version; add version: 1")
-	}
-	if version.Form != strictyaml.Scalar || version.Tag != "!!int" || version.Text != "1" {
-		return l.At(version, "the version must be 1")
-	}
-	return nil
-}
-
-func isName(s string) bool {
-	return s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == ""
+	l.doc.name, err = rule.ReadHeader(&l.File, root, "oracle")
+	return err
 }
 
 func (l *loader) fields(root *strictyaml.Node) (err error) {

@@ -2,9 +2,30 @@ package rule
 
 import (
 	"errors"
+	"strings"
 
 	"pinyon/engine/history/strictyaml"
 )
+
+// ReadHeader checks the version of a file, and returns the name that it gives under key, such as "oracle" or "model".
+func ReadHeader(f *strictyaml.File, root *strictyaml.Node, key string) (name string, err error) {
+	n, version := root.Get(key), root.Get("version")
+	if n == nil {
+		return "", f.At(root, "missing key %s (the %[1]s's name)", key)
+	}
+	name, err = f.Word(n, "the "+key+"'s name")
+	switch {
+	case err != nil:
+		return "", err
+	case strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != "":
+		return "", f.At(n, "invalid %s name %q: use only letters, digits, - _ and .", key, name)
+	case version == nil:
+		return "", f.At(root, "missing key version; add version: 1")
+	case version.Form != strictyaml.Scalar || version.Tag != "!!int" || version.Text != "1":
+		return "", f.At(version, "the version must be 1")
+	}
+	return name, nil
+}
 
 // ReadFields reads the table that declares fields, such as {revision: int};
 // nil is an empty one. Errors are *history.Error.

@@ -258,16 +258,15 @@ func (b *Binder) settledAnswer(i int, o *Decoder, r Recorded, style *answerStyle
 
 // noticeSettled tells the user how the answer of operation i was read, and why.
 func (b *Binder) noticeSettled(i int, o *Decoder, r Recorded, style *answerStyle) {
-	if o.asks == WhetherFound {
+	switch o.asks {
+	case WhetherFound:
 		b.Notice("a %s that returned %s must have found its key, because another returned %s",
 			b.History.F(i), Brief(r.Out), Brief(style.absence))
-		return
-	}
-	if o.asks == WhetherChanged {
+	case WhetherChanged:
 		b.Notice("the answer %s of %s is read as yes, because another call returned %s",
 			Brief(r.Out), b.History.F(i), Brief(style.absence))
-		return
+	default:
+		b.Notice("null is read as a refused %s, as at %s, because other calls returned %s",
+			b.History.F(i), b.History.Where(i), Brief(style.success))
 	}
-	b.Notice("null is read as a refused %s, as at %s, because other calls returned %s",
-		b.History.F(i), b.History.Where(i), Brief(style.success))
 }

@@ -69,10 +69,9 @@ func QueueOps[In elementIn]() []Operation[In, history.Value] {
 func FindBatches(h *history.Raw, o Options) map[history.Value]bool {
 	// turns an alias into the operation's own name
 	nameOf := Namer(QueueOps[ElementIn]())
-	is := func(i int, f string) bool { return nameOf(h.F(i)) == f }
 	batches := map[history.Value]bool{}
 	for i := range h.Len() {
-		if out := h.Out(i); IsList(out) && is(i, "dequeue") {
+		if out := h.Out(i); IsList(out) && nameOf(h.F(i)) == "dequeue" {
 			batches[out] = true
 		}
 	}

@@ -47,8 +47,8 @@ func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
 		return nil
 	}
 	forms := formsOf(u.stored)
-	var nothing, failure, value reading.Guess
-	b.addNothingAlternatives(&nothing, t, u, forms)
+	nothing := b.guessNothing(t, u, forms)
+	var failure, value reading.Guess
 	b.addErrorAlternative(&failure, t, u.results)
 	rest := b.addWrapperAlternatives(&value, t, u)
 	if !u.alsoPlain && !b.definesResults(t.o) {
@@ -160,11 +160,11 @@ func isEmpty(v history.Value) bool {
 // isErrorNumber reports whether v may be a negated error number, or an HTTP status that says that there was nothing.
 func isErrorNumber(v history.Value) bool { return IsInt(v) && v != history.Int(0) && meansNothing(v) }
 
-// addNothingAlternatives is for a read that may have its own way to say that there was nothing.
+// guessNothing is for a read that may have its own way to say that there was nothing.
 //
 // A result such as -1 or "not found" always may. A zero value, or a result that looks like no stored value, may only if
 // no call returned null. Any other value that nobody stored is an initial value, of which the default is documented.
-func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, forms storedForms) {
+func (b *Binder) guessNothing(t *tally, u unstored, forms storedForms) (g reading.Guess) {
 	initial := b.Options.InitialOf(b.History)
 	isOpen := !u.saysNull && !b.definesResults(t.o) && (initial == history.Absent || reading.IsCompound(initial))
 	isKeyed := t.o.returns.form != ElementOrEmpty.form
@@ -178,12 +178,11 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		}
 		return meansNothing(v) || isOpen && !mayBeAppended(v) && forms.isUnlike(v) && !forms.quotesValue(v)
 	})
-	var alternatives []reading.Alternative
 	if len(misses) > 0 {
 		statements := strings.Join(meaningNothing(misses), ",")
-		alternatives = append(alternatives, b.otherThanStored(t, misses[0], statements, "means that there was nothing"))
+		g.Alternatives = append(g.Alternatives, b.otherThanStored(t, misses[0], statements, "means that there was nothing"))
 		if first := misses[0].value; meansNothing(first) && !b.Options.StartsUnknown(b.History) && !b.computesNumbers() {
-			g.Misread = cmp.Or(g.Misread, b.neverStored(t, misses[0]))
+			g.Misread = b.neverStored(t, misses[0])
 		}
 	}
 	// A store may also treat an absent key as if it held the zero value, which clients can then write or compare with.
@@ -192,12 +191,12 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		a.Other = reading.Choice{
 			Flag: reading.Init, Value: u.zero.value.Text(), Text: "whatever nobody has written reads as " + Brief(u.zero.value),
 		}
-		alternatives = append(alternatives, a)
+		g.Alternatives = append(g.Alternatives, a)
 		if b.decoderNamed("delete") == nil { // a register is more likely to start at 0 than to be absent
-			slices.Reverse(alternatives)
+			slices.Reverse(g.Alternatives)
 		}
 	}
-	g.Alternatives = append(g.Alternatives, alternatives...)
+	return g
 }
 
 // appendedTextTest returns a function that reports whether appends may have made a value. Such a text begins with a

@@ -105,7 +105,7 @@ func (w wrappers) pathToBatch(path reading.Path) reading.Path {
 
 // missesBeside returns the results that have something at path, but whose other parts say that there was nothing, as in
 // ["",false]. What also stands beside a stored value says no such thing, so a corrupt value remains a violation.
-func (w wrappers) missesBeside(path reading.Path) (misses []result) {
+func (w wrappers) missesBeside(path reading.Path) []result {
 	type sign struct {
 		path  reading.Path
 		value history.Value
@@ -132,17 +132,14 @@ func (w wrappers) missesBeside(path reading.Path) (misses []result) {
 			doubtful = append(doubtful, r)
 		}
 	}
-	for _, r := range doubtful {
-		if slices.ContainsFunc(signsOf(r.value), func(s sign) bool { return !besideValues[s] }) {
-			misses = append(misses, r)
-		}
-	}
-	return misses
+	return resultsWhere(doubtful, func(v history.Value) bool {
+		return slices.ContainsFunc(signsOf(v), func(s sign) bool { return !besideValues[s] })
+	})
 }
 
 // misses returns the results that are empty or report an error, such as {"error":"not_found"}. A result with the same
 // fields as a stored value is rather a corrupt one.
-func (w wrappers) misses() (misses []result) {
+func (w wrappers) misses() []result {
 	fieldsOf := func(v history.Value) string {
 		return strings.Join(algo.Map(reading.Parts(v), func(part reading.Part) string { return part.Name }), ",")
 	}
@@ -152,14 +149,11 @@ func (w wrappers) misses() (misses []result) {
 			storedFields[fieldsOf(v)] = true
 		}
 	}
-	for _, r := range w.results {
-		saysNothing := r.value == history.Array() || meansNothing(r.value) || MayBeRefusal(r.value, false)
-		eachPart(r.value, "", func(_ reading.Path, part history.Value) {
+	return resultsWhere(w.results, func(v history.Value) bool {
+		saysNothing := v == history.Array() || meansNothing(v) || MayBeRefusal(v, false)
+		eachPart(v, "", func(_ reading.Path, part history.Value) {
 			saysNothing = saysNothing || meansNothing(part) && !IsInt(part)
 		})
-		if saysNothing && !storedFields[fieldsOf(r.value)] {
-			misses = append(misses, r)
-		}
-	}
-	return misses
+		return saysNothing && !storedFields[fieldsOf(v)]
+	})
 }

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"math/big"
 	"strings"
 
@@ -41,12 +42,17 @@ func Negated(n history.Value) (m history.Value, ok bool) {
 	if !IsInt(n) {
 		return history.Absent, false
 	}
-	text, negative := strings.CutPrefix(n.Text(), "-")
-	if !negative && text != "0" {
+	return Opposite(n), true
+}
+
+// Opposite returns -v exactly. v must be a number, and may be a decimal.
+func Opposite(v history.Value) history.Value {
+	text, negative := strings.CutPrefix(v.Text(), "-")
+	if !negative {
 		text = "-" + text
 	}
-	m, err := history.Number(text)
-	return m, err == nil
+	m, _ := history.Number(text) // a number's text, with another sign
+	return cmp.Or(m, v)
 }
 
 // Difference returns a - b exactly, or Absent if either is no integer.

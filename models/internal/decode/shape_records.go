@@ -12,7 +12,6 @@ package decode
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -136,7 +135,7 @@ func Arguments(fields ...Field) Shape {
 // Tagged returns the shape of records of several kinds, whose field tag says which kind each is. The shape of each kind
 // must declare that field too.
 func Tagged(tag string, kinds map[string]Shape) Shape {
-	names := slices.Sorted(maps.Keys(kinds))
+	names := algo.SortedKeys(kinds)
 	kindName := Word(names...)
 	return Shape{form: "an object whose " + tag + " is " + kindName.form, read: func(r Recorded) (history.Value, *mismatch) {
 		name, ok := kindName.Read(FieldOf(r.Out, tag))

@@ -3,10 +3,9 @@ package decode
 // This file collects the fields that decoding did not use, and words the notice about them.
 
 import (
-	"maps"
-	"slices"
 	"sync"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -36,7 +35,7 @@ const maxUnusedShown = 8
 
 // noticeUnused adds the notice about the fields that the operations decoded so far have not used, if there are any.
 func (b *Binder) noticeUnused() {
-	names := slices.Sorted(maps.Keys(b.unused.names))
+	names := algo.SortedKeys(b.unused.names)
 	if len(names) == 0 {
 		return
 	}

@@ -25,7 +25,7 @@ type effect struct {
 }
 
 // changes reports whether the state may be another afterwards.
-func (e *effect) changes() bool {
+func (e effect) changes() bool {
 	return e.next != nil && !(e.pinned && e.next.op == opLiteral && e.next.lit == e.pin)
 }
 
@@ -206,12 +206,7 @@ func (in *fileIn) readOnly(out *fileOut) bool {
 		return true
 	}
 	list, _ := in.effects(out)
-	for i := range list {
-		if list[i].changes() {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(list, effect.changes)
 }
 
 // common returns the state that all of some effects need.
@@ -234,7 +229,7 @@ func changing(list []effect) []effect {
 	} else if algo.All(list[idle:], isIdle) {
 		return list[:idle:idle]
 	}
-	return algo.Filter(list, func(e effect) bool { return e.changes() })
+	return algo.Filter(list, effect.changes)
 }
 
 // demands is spec.Model.Demands. Without an answer it is what a change needs,
@@ -249,8 +244,7 @@ func (in *fileIn) demands(out *fileOut) (what any, ok bool) {
 	} else if total {
 		return nil, false
 	}
-	v, ok := common(list)
-	return v, ok
+	return common(list)
 }
 
 // writes is spec.Model.Writes. It says nothing where the change may fail to

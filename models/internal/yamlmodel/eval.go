@@ -91,11 +91,11 @@ func (x *expr) apply(l, r history.Value) (history.Value, error) {
 	case opAtLeast:
 		return history.Bool(decode.CompareNumbers(l, r) >= 0), nil
 	case opNegate:
-		return opposite(l), nil
+		return decode.Opposite(l), nil
 	case opRemainder:
 		return x.remainder(l, r)
 	case opSubtract:
-		r = opposite(r)
+		r = decode.Opposite(r)
 	}
 	return addNumbers(l, r)
 }
@@ -113,19 +113,6 @@ func (x *expr) remainder(l, r history.Value) (history.Value, error) {
 	a, _ := scaled(l)
 	b, _ := scaled(r)
 	return history.Number(a.Rem(a, b).String())
-}
-
-// opposite is -v of a number.
-func opposite(v history.Value) history.Value {
-	text, negative := strings.CutPrefix(v.Text(), "-")
-	if !negative {
-		text = "-" + text
-	}
-	m, _ := history.Number(text) // a number's text, with another sign
-	if m == history.Absent || text == "-0" {
-		return v
-	}
-	return m
 }
 
 // maxDigits bounds how far apart the digits of a sum may lie.

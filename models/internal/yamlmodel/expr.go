@@ -86,9 +86,9 @@ type exprCompiler struct {
 	text  string
 	parts []string // part 0 is "input"
 	// needs says of every part what the operations on it demand.
-	needs     []exprKind
-	kindAsked []bool // by part: whether isNumber asks for its kind
-	used      []bool
+	needs     [1 + maxParts]exprKind
+	kindAsked [1 + maxParts]bool // by part: whether isNumber asks for its kind
+	used      [1 + maxParts]bool
 	next      *expr // what the name next stands for; nil: it is not known here
 	// stateless: the expression is about its parts alone, as the condition of a scan is.
 	stateless bool

@@ -75,21 +75,8 @@ func (l *modelLoader) header(root *strictyaml.Node, e *File) (err error) {
 	if err := l.KnownKeys(root, "a model", modelKeys.Names()...); err != nil {
 		return err
 	}
-	n := root.Get("model")
-	if n == nil {
-		return l.At(root, "missing key model (the model's name)")
-	}
-	if e.Name, err = l.Word(n, "the model's name"); err != nil {
+	if e.Name, err = rule.ReadHeader(&l.File, root, "model"); err != nil {
 		return err
-	}
-	if !isFileName(e.Name) {
-		return l.At(n, "invalid model name %q: use only letters, digits, - _ and .", e.Name)
-	}
-	switch n := root.Get("version"); {
-	case n == nil:
-		return l.At(root, "missing key version; add version: 1")
-	case n.Form != strictyaml.Scalar || n.Tag != "!!int" || n.Text != "1":
-		return l.At(n, "the version must be 1")
 	}
 	e.Doc = "A model of one value, read from " + l.Path + "."
 	if n := root.Get("doc"); n != nil {
@@ -98,15 +85,12 @@ func (l *modelLoader) header(root *strictyaml.Node, e *File) (err error) {
 		}
 		e.Doc = strings.TrimSpace(e.Doc)
 	}
-	if n = root.Get("initial"); n == nil {
+	n := root.Get("initial")
+	if n == nil {
 		return l.At(root, "missing key initial (the initial state), e.g. initial: null")
 	}
 	l.initial, err = l.value(n)
 	return err
-}
-
-func isFileName(s string) bool {
-	return strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == ""
 }
 
 // value reads a JSON value that is written as YAML.
@@ -184,7 +168,6 @@ func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 		return nil, err
 	}
 	c := &exprCompiler{parts: o.parts}
-	c.needs, c.kindAsked, c.used = make([]exprKind, len(o.parts)), make([]bool, len(o.parts)), make([]bool, len(o.parts))
 	if err := l.cases(n, c, o); err != nil {
 		return nil, err
 	}
@@ -196,7 +179,7 @@ func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 			c.needs[i] = anyKind // the file itself tells the kinds apart
 		}
 	}
-	o.needs = c.needs
+	o.needs = c.needs[:len(o.parts)]
 	if o.shape == noParts && c.used[wholeInput] {
 		o.shape = wholeShape
 	}
@@ -305,7 +288,6 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 			return err
 		}
 	}
-	c.next = nil
 	if next != nil {
 		k.assigns = true
 		if k.next, err = l.expression(next, o, c.compile); err != nil {

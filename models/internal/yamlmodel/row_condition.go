@@ -10,17 +10,8 @@ import "pinyon/engine/history"
 // mistake.
 func CompileRowCondition(text string) (matches func(key, value history.Value) bool, err error) {
 	// The row is presented as the input of an operation: the key as part 0, which is the whole input, and the
-	// value as its first named part. The compiler notes for each part what type it must have (needs), whether the
-	// condition tests its type (kindAsked), and whether it occurs at all (used).
-	parts := []string{"key", "value"}
-	compiler := exprCompiler{
-		parts:     parts,
-		needs:     make([]exprKind, len(parts)),
-		kindAsked: make([]bool, len(parts)),
-		used:      make([]bool, len(parts)),
-		// the condition may not mention the state, so it is evaluated with Absent for that
-		stateless: true,
-	}
+	// value as its first named part. The condition may not mention the state, so it is evaluated with Absent for that.
+	compiler := exprCompiler{parts: []string{"key", "value"}, stateless: true}
 	condition, err := compiler.condition(text)
 	if err != nil {
 		return nil, err
