@@ -62,8 +62,12 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 		if err != nil {
 			return err
 		}
+		add := r.AddHard
+		if p.soft {
+			add = r.AddSoft
+		}
 		for _, rel := range relations {
-			add(r, p.soft, cmp.Or(p.name, d.label(p.place)), rel)
+			add(cmp.Or(p.name, d.label(p.place)), rel)
 		}
 	}
 	if d.unique != nil {
@@ -196,23 +200,9 @@ func (d *document) isUnique(o *orderBy) bool {
 
 // label returns the name of a part in explanations. The only part that orders operations needs none.
 func (d *document) label(name string) string {
-	parts := len(d.rules)
-	if d.orderBy != nil {
-		parts++
-	}
-	if d.deps != nil {
-		parts++
-	}
+	parts := len(d.rules) + algo.OneIf(d.orderBy != nil) + algo.OneIf(d.deps != nil)
 	if parts > 1 {
 		return name
 	}
 	return ""
-}
-
-func add(r *order.Rules, soft bool, name string, rel order.Relation) {
-	if soft {
-		r.AddSoft(name, rel)
-	} else {
-		r.AddHard(name, rel)
-	}
 }

@@ -4,6 +4,8 @@ package oracles
 // sentences. design.go adds those for which stores have other designs.
 
 import (
+	"strings"
+
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
@@ -11,7 +13,7 @@ import (
 // atomicRead is false if the hint is fetched by a request of its own, since a write may come in between.
 const atomicRead = "A read gets its position together with its value, from one state of the replica."
 
-// assumptionsOf returns the assumptions of the built-in oracle with this name.
+// assumptionsOf returns the assumptions of the built-in oracle with this name, which may end in bounds.
 func assumptionsOf(name string) []order.Assumption {
 	const (
 		oneLog     = "All keys share one log."
@@ -20,7 +22,7 @@ func assumptionsOf(name string) []order.Assumption {
 		executesByComponents = "Replicas execute the graph by components, each component by seq, and each batch by pos."
 		breaksTiesAlike      = "All replicas break ties of seq alike."
 	)
-	switch name {
+	switch base, _, _ := strings.Cut(name, ":"); base {
 	case "applied-index", appliedName:
 		return untestable(oneLog)
 	case "commit-order":

@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -67,10 +68,7 @@ func sayDefined(v *history.View, r *order.Rules, s scope, parts ...domain) {
 		if sawAllPairs || decided != nil {
 			break
 		}
-		hinted := make([][]int32, len(all))
-		for g, ops := range all {
-			hinted[g] = slices.DeleteFunc(slices.Clone(ops), func(x int32) bool { return !v.Hints[name].Has(x) })
-		}
+		hinted := algo.Map(all, func(ops []int32) []int32 { return algo.Filter(ops, v.Hints[name].Has) })
 		// pairsOf counts the pairs
 		if pairsOf(hinted) < pairsOf(all) {
 			_, decided = eachPair(hinted, look)

@@ -64,10 +64,7 @@ func (d *depsNames) read(v *history.View, r *order.Rules) order.DependencyHints 
 		}
 		h.Has[i], h.Replica[i], h.Inst[i], h.Known[i], h.Seq[i] = true, int32(replica), inst, known, seq
 	}
-	if missing.lacking > 0 {
-		r.Notice("%v lack %s, so the oracle does not order them",
-			missing, strings.Join([]string{d.replica, d.inst, d.deps, d.seq}, ", "))
-	}
+	missing.note(r, strings.Join([]string{d.replica, d.inst, d.deps, d.seq}, ", ")+", so the oracle does not order them")
 	if positions := v.Hints[d.pos]; d.pos != "" && positions != nil {
 		h.Pos = slices.Repeat([]int64{-1}, v.N)
 		for i := range int32(v.N) {

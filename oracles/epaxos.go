@@ -22,7 +22,7 @@ the lower seq comes first, and equal ones stay unordered. The operations of one 
 are a batch, and are ordered by the optional hint pos. An operation that may depend on an
 unrecorded one comes before only those with a greater seq. This takes O(n log n) time.`
 	hints := epaxosHints(executesLikeEPaxos)
-	return native("epaxos", doc, false, []string{"replica", "inst", "deps", "seq", "pos"},
+	return native("epaxos", doc, []string{"replica", "inst", "deps", "seq", "pos"},
 		hints.order("", false), hints.defined)
 }
 
@@ -34,7 +34,7 @@ An instance waits only for conflicting instances that contain a write. So a read
 its dependencies and may see later writes, and reads of different batches stay unordered.
 The search tries the lower timestamp first, which never changes the verdict.`
 	hints := epaxosHints(executesLikeRevisited)
-	return native("epaxos-revisited", doc, false, []string{"replica", "inst", "deps", "seq", "timestamp", "pos"},
+	return native("epaxos-revisited", doc, []string{"replica", "inst", "deps", "seq", "timestamp", "pos"},
 		hints.order("deps", false), hints.defined, byTimestamp)
 }
 
@@ -50,9 +50,7 @@ func byTimestamp(v *history.View, r *order.Rules) error {
 		}
 		missing.add(v, i, !ok)
 	}
-	if missing.lacking > 0 {
-		r.Notice("%v lack a hint that rule soft 1 needs", missing)
-	}
+	missing.note(r, "a hint that rule soft 1 needs")
 	c.Reason = func(a, b int32) string {
 		return fmt.Sprintf("a.timestamp < b.timestamp: %d < %d", c.Out[a], c.In[b])
 	}
@@ -68,7 +66,7 @@ func epaxosPairs() builtin {
 If b depends on a but not vice versa, a comes first. If each depends on the other, the
 lower seq comes first. Three operations that each depend on the next are wrongly
 ordered in a cycle. This oracle is kept for comparison; use epaxos instead.`
-	return native("epaxos-pairs", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosByPairs)
+	return native("epaxos-pairs", doc, []string{"replica", "inst", "deps", "seq"}, epaxosByPairs)
 }
 
 func epaxosByPairs(v *history.View, r *order.Rules) error {

@@ -16,7 +16,7 @@ The lower view comes first. Within a view, an append comes first if its seqIdx i
 at every sequencer. An append comes before a read whose idx is at least its seqIdx at
 every sequencer. Otherwise the search tries the order of the first sequencer, the
 leader, which never changes the verdict.`
-	return native("erwin", doc, false, []string{"view", "seqIdx", "idx"}, erwinOrder)
+	return native("erwin", doc, []string{"view", "seqIdx", "idx"}, erwinOrder)
 }
 
 func erwinOrder(v *history.View, r *order.Rules) error {

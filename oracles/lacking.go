@@ -3,7 +3,6 @@ package oracles
 // This file counts the operations that lack the hints of an oracle, for the notices and warnings that say so.
 
 import (
-	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
@@ -29,6 +28,17 @@ func (c *lackingCount) add(v *history.View, i int32, lacksHint bool) {
 	}
 }
 
+// note adds a notice to r if some operations lack a hint. what completes a sentence such as "3 of 40 operations lack".
+func (c *lackingCount) note(r *order.Rules, what string) {
+	switch {
+	case c.lacking == 0:
+	case c.skippedPending:
+		r.Notice("%d of %d completed operations lack %s", c.lacking, c.completed, what)
+	default:
+		r.Notice("%d of %d operations lack %s", c.lacking, c.completed, what)
+	}
+}
+
 // noteGap adds a gap to r if v has completed reads, or else writes, and none of them passes hasHints. needs names those
 // hints. A few operations without hints are common, but a whole kind without them means that the oracle tests far less
 // than the user believes.
@@ -38,12 +48,4 @@ func noteGap(v *history.View, r *order.Rules, reads bool, needs string, hasHints
 	if v.Read != nil && slices.ContainsFunc(v.Positions(), isOfKind) && !slices.ContainsFunc(v.Positions(), isHinted) {
 		r.Gaps = append(r.Gaps, order.Gap{Reads: reads, Needs: needs})
 	}
-}
-
-// String returns the subject of a notice, such as "3 of 40 operations".
-func (c lackingCount) String() string {
-	if c.skippedPending {
-		return fmt.Sprintf("%d of %d completed operations", c.lacking, c.completed)
-	}
-	return fmt.Sprintf("%d of %d operations", c.lacking, c.completed)
 }

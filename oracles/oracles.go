@@ -31,11 +31,13 @@ type builtin struct {
 
 // registry lists the built-in oracles by name.
 func registry() []builtin {
-	return []builtin{appliedIndex(), applied(), commitOrder(), epaxos(), epaxosPairs(), epaxosRevisited(), erwin(), etcd(), gryff(), holiPaxos(), keyVersion(), mongoDB(), nats(), postgres(), raft(), redis(), redisRaft(), skyros(), zooKeeper()}
+	return []builtin{appliedIndex(), applied(appliedName, staleness{}), commitOrder(), epaxos(), epaxosPairs(),
+		epaxosRevisited(), erwin(), etcd(), gryff(), holiPaxos(), keyVersion(), mongoDB(), nats(), postgres(), raft(),
+		redis(), redisRaft(), skyros(), zooKeeper()}
 }
 
 // native makes an entry of the registry from what it adds, in order.
-func native(name, doc string, allKeys bool, hints []string, adds ...func(*history.View, *order.Rules) error) builtin {
+func native(name, doc string, hints []string, adds ...func(*history.View, *order.Rules) error) builtin {
 	addAll := func(v *history.View, r *order.Rules) error {
 		for _, add := range adds {
 			if err := add(v, r); err != nil {
@@ -45,7 +47,7 @@ func native(name, doc string, allKeys bool, hints []string, adds ...func(*histor
 		return nil
 	}
 	return builtin{Info{name, doc, hints}, order.Oracle{
-		Name: name, AllKeys: allKeys, Order: addAll, Text: name, Hints: hints, Assumptions: assumptionsOf(name),
+		Name: name, Order: addAll, Text: name, Hints: hints, Assumptions: assumptionsOf(name),
 		Statements: statementsOf(name),
 	}}
 }

@@ -322,9 +322,7 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 		}
 		missing.add(v, i, !hasHints)
 	}
-	if missing.lacking > 0 {
-		r.Notice("%v lack %s, so the oracle does not order them", missing, o.names())
-	}
+	missing.note(r, o.names()+", so the oracle does not order them")
 	p.noteUnusedNames(r)
 	if missing.lacking > 0 && !o.soft {
 		p.noteGaps(r)

@@ -247,9 +247,7 @@ func (p *places) lastNumbers(clock *order.Clock) []int64 {
 // growsAlong reports whether no completed operation has a lower position than one that the clock puts before it. That
 // is false of a counter that starts again in each term.
 func (n *numberedView) growsAlong(clock *order.Clock, position []int64) bool {
-	ops := slices.DeleteFunc(slices.Clone(n.Positions()), func(op int32) bool {
-		return n.Info[op] || position[op] == order.InNever
-	})
+	ops := algo.Filter(n.Positions(), func(op int32) bool { return !n.Info[op] && position[op] != order.InNever })
 	order.SortBy(ops, clock.In)
 	highest := slices.Repeat([]int64{order.InNever}, max(1, len(n.KeyName))) // by key, or for all in the first entry
 	for _, op := range ops {

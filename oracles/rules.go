@@ -81,9 +81,7 @@ func (p *pairRule) apart(
 		}
 		missing.add(v, i, fits == rule.Unknown)
 	}
-	if missing.lacking > 0 {
-		r.Notice("%v lack a hint that rule %s needs", missing, p.label())
-	}
+	missing.note(r, "a hint that rule "+p.label()+" needs")
 	return relations, nil
 }
 
@@ -99,26 +97,20 @@ type splitter struct {
 
 func newSplitter(v *history.View, parts rule.Parts, in scope, why func(a, b int32) string) *splitter {
 	s := &splitter{v: v, parts: parts, a: make([]rule.Tri, v.N), b: make([]rule.Tri, v.N), why: why}
-	for i := range int32(v.N) {
-		s.a[i], s.b[i] = parts.A(i), parts.B(i)
-	}
 	if len(parts.Within) > 0 {
 		s.within = numbered(v, parts.Within...)
 	}
-	for i, group := range s.within {
-		if group < 0 {
+	for i := range int32(v.N) {
+		s.a[i], s.b[i] = parts.A(i), parts.B(i)
+		if s.within != nil && s.within[i] < 0 {
 			s.a[i], s.b[i] = min(s.a[i], rule.Unknown), min(s.b[i], rule.Unknown)
 		}
-	}
-	if parts.Size != nil {
-		for i := range int32(v.N) {
+		if parts.Size != nil {
 			if _, ok := parts.Size(i); !ok {
 				s.a[i] = min(s.a[i], rule.Unknown)
 			}
 		}
-	}
-	for _, c := range parts.Must {
-		for i := range int32(v.N) {
+		for _, c := range parts.Must {
 			s.ask(i, c)
 		}
 	}
@@ -252,7 +244,7 @@ func (s *splitter) oneWay() bool {
 	if s.parts.All {
 		return slices.ContainsFunc(s.each, strict)
 	}
-	return 2*s.parts.AtLeast > len(s.each) && len(s.each) > 0 && !slices.ContainsFunc(s.each, func(c *order.Clock) bool { return !strict(c) })
+	return 2*s.parts.AtLeast > len(s.each) && len(s.each) > 0 && algo.All(s.each, strict)
 }
 
 func strict(c *order.Clock) bool {

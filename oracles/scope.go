@@ -85,9 +85,7 @@ func (d *document) scopeIn(v *history.View, r *order.Rules) scope {
 			s.moves[key] = true
 		}
 	}
-	if missing.lacking > 0 {
-		r.Notice("%v lack %s, so the oracle does not order them", missing, phrase.And(d.shardHints))
-	}
+	missing.note(r, phrase.And(d.shardHints)+", so the oracle does not order them")
 	return s
 }
 
@@ -104,8 +102,7 @@ func (s scope) groups(v *history.View) [][]int32 {
 	if s.shard == nil {
 		return orderedGroups(v, s.allKeys)
 	}
-	inShard := slices.DeleteFunc(slices.Clone(v.Positions()), func(op int32) bool { return s.shard[op] < 0 })
-	byShard := algo.Group(v.N, inShard, func(op int32) int32 { return s.shard[op] })
+	byShard := algo.GroupIndexes(v.N, s.shard)
 	return byShard.NonEmpty()
 }
 

@@ -23,9 +23,7 @@ func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rul
 		}
 		return c.In[op]
 	})
-	ops := slices.DeleteFunc(slices.Clone(n.Positions()), func(op int32) bool {
-		return n.Info[op] || place[op] == order.OutNever
-	})
+	ops := algo.Filter(n.Positions(), func(op int32) bool { return !n.Info[op] && place[op] != order.OutNever })
 	order.SortBy(ops, place)
 	chains := map[keyAndValue]*versionChain{} // by object and cell
 	chainOf := func(op int32, cell history.Value) *versionChain {

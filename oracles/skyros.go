@@ -32,7 +32,7 @@ const (
 
 // skyrosOracle returns the oracle for one value of the setting, or for "" if that has not been stated.
 func skyrosOracle(hints []string, logs string) order.Oracle {
-	o := native("skyros", "", false, hints, func(v *history.View, r *order.Rules) error {
+	o := native("skyros", "", hints, func(v *history.View, r *order.Rules) error {
 		return skyrosOrder(v, r, logs != logsDiffer)
 	}).oracle
 	o.WithSettings = func(settings []string) (order.Oracle, error) {

@@ -38,9 +38,8 @@ func (s *staleness) apply(v *history.View, in scope, r *order.Rules) error {
 	write := func(i int32) bool { return !v.Read[i] }
 	read := func(i int32) bool { return v.Read[i] }
 	into, seen := order.Span{To: write}, order.Span{From: v.MakesVersion, To: read}
-	seen.Early = func(i int32) (int64, bool) { return int64(s.time), v.Read[i] }
-	if s.time == 0 {
-		seen.Early = nil
+	if s.time > 0 {
+		seen.Early = func(i int32) (int64, bool) { return int64(s.time), v.Read[i] }
 	}
 	into.Within = in.within(v)
 	seen.Within = into.Within
@@ -152,7 +151,8 @@ func (s *staleness) bound() *history.Lag {
 // appliedName is what the names of the oracle begin with.
 const appliedName = "applied-staleness"
 
-func applied() builtin {
+// applied returns the oracle with the entries and the time of s, which name spells out.
+func applied(name string, s staleness) builtin {
 	const doc = `Limits how far a replica may lag behind the whole log.
 It needs a bound, such as applied-staleness:t=100ms or applied-staleness:k=3. With t,
 a read must not miss an entry that was acknowledged more than t before it began. With k,
@@ -160,11 +160,16 @@ it may miss at most k entries. With both, it may miss at most k entries older th
 Operations are ordered as by applied-index, and a write also comes after whatever
 returned before it was called. Two acknowledged writes with the same index are a
 violation. Use with the level prefix-linearizable, which sets no bound of its own.`
-	o, err := appliedStaleness(appliedName)
-	if err != nil {
-		panic(err) // the name alone has no bounds that could be wrong
-	}
-	return builtin{Info{appliedName, doc, []string{"index", "applied"}}, o}
+	s.write, s.read = "index", "applied"
+	return numberedBy(name, doc, []string{s.write, s.read}, document{
+		allKeys:   true,
+		orderBy:   numberLine(s.write, s.read),
+		unique:    anyParts([]string{s.write}),
+		staleness: &s,
+		design:    design{}.withOwnPositions(),
+
+		servesAnyLog: true,
+	})
 }
 
 // CheckBounds rejects the name of a built-in oracle that needs a bound and has
@@ -180,7 +185,7 @@ func CheckBounds(name string) error {
 // appliedStaleness is the oracle with its bounds: "applied-staleness", or with
 // ":k=3", ":t=100ms" or ":k=3,t=100ms"; what is not named is 0.
 func appliedStaleness(name string) (order.Oracle, error) {
-	s := &staleness{write: "index", read: "applied"}
+	var s staleness
 	_, text, _ := strings.Cut(name, ":")
 	for _, p := range strings.Split(text, ",") {
 		key, value, _ := strings.Cut(p, "=")
@@ -198,17 +203,5 @@ func appliedStaleness(name string) (order.Oracle, error) {
 			return order.Oracle{}, fmt.Errorf("invalid oracle %q: bounds are k (log entries) and t (a duration), e.g. %s:k=3,t=100ms", name, appliedName)
 		}
 	}
-	d := document{
-		allKeys:   true,
-		orderBy:   numberLine(s.write, s.read),
-		unique:    anyParts([]string{s.write}),
-		staleness: s,
-		design:    design{reads: readsExact}.withOwnPositions(),
-		inGo:      true,
-
-		servesAnyLog: true,
-	}
-	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}}
-	base.Assumptions = assumptionsOf(appliedName)
-	return d.oracle(base), nil
+	return applied(name, s).oracle, nil
 }

@@ -25,10 +25,8 @@ func (c *compiler) matchNotations(l, r *operand) error {
 	if r.konst {
 		return c.readConstant(r, l)
 	}
-	if l.typ != Position || r.typ != Position || c.notations[l.name] == nil || c.notations[r.name] == nil {
-		return nil
-	}
-	if left, right := c.notations[l.name], c.notations[r.name]; !left.ComparesWith(right) {
+	left, right := c.notations[l.name], c.notations[r.name]
+	if l.typ == Position && r.typ == Position && left != nil && right != nil && !left.ComparesWith(right) {
 		return c.errorf(r.at, "%s is written as %s and %s as %s, so they cannot be compared",
 			l.name, left, r.name, right)
 	}

@@ -18,7 +18,6 @@ type quantifier struct {
 	name string // the variable
 	list []int64
 	over *operand // of a domain that is the indexes of an array, or the names in an object
-	at   int
 
 	// What bind adds.
 	elements []*operand      // constants: every value that the variable has for some operation
@@ -103,7 +102,7 @@ func (c *compiler) quantifier(m []int, from int) (q quantifier, err error) {
 	least, _ := group(2)
 	name, nameAt := group(4)
 	domain, domainAt := group(5)
-	q.name, q.at = name, nameAt
+	q.name = name
 	q.mode = map[string]mode{"all": forAll, "some": forSome, "any": forSome, "least": atLeast, "most": atMost}[word+least]
 	switch {
 	case !variable().MatchString(name):
@@ -222,14 +221,7 @@ func (q *quantifier) hasElement(op int32, k int) bool {
 
 // with is the condition with a constant in place of the variable name.
 func (c *cond) with(name string, n *operand) *cond {
-	if c == nil {
-		return nil
-	}
-	d := &cond{op: c.op, l: c.l.with(name, n), r: c.r.with(name, n)}
-	if c.cmp != nil {
-		d.cmp = &comparison{c.cmp.op, c.cmp.l.with(name, n), c.cmp.r.with(name, n)}
-	}
-	return d
+	return c.withPairs(func(l, r *operand) (*operand, *operand) { return l.with(name, n), r.with(name, n) })
 }
 
 func (o *operand) with(name string, n *operand) *operand {

@@ -8,6 +8,7 @@ import (
 	"go/token"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // clockShift moves the times of one operation in a comparison.
@@ -23,14 +24,9 @@ func (r *Rule) allowingFor(clock *history.Clock) *Rule {
 	if clock.OutsideSkew() == 0 {
 		return r
 	}
-	negated := false
-	for _, q := range r.quants {
-		if q.mode == atMost {
-			negated = !negated
-		}
-	}
+	negations := algo.Count(r.quants, func(q quantifier) bool { return q.mode == atMost })
 	certain := *r
-	certain.root = r.root.allowingFor(clock, negated, false)
+	certain.root = r.root.allowingFor(clock, negations%2 == 1, false)
 	return &certain
 }
 
