@@ -119,7 +119,7 @@ func (c *crashes) add(name string, note history.Note) {
 
 // NamesIn lists what may be nodes in a note's detail: a name, several, a field
 // such as "node", or the keys of a map.
-func NamesIn(v history.Value) (names []string) {
+func NamesIn(v history.Value) []string {
 	named := decode.FieldOf(v, "node", "nodes", "client", "process", "victim", "target", "targets")
 	if named != history.Absent {
 		return NamesIn(named)
@@ -129,10 +129,9 @@ func NamesIn(v history.Value) (names []string) {
 	for _, m := range members {
 		elems = append(elems, m.Key)
 	}
-	names = append(names, algo.Map(elems, decode.BareName)...)
 	switch name := decode.BareName(v); {
 	case isList || isObject:
-		return names
+		return algo.Map(elems, decode.BareName)
 	case strings.HasPrefix(name, "["): // the test harness writes a list as one string, "[n1 n2]"
 		return strings.Fields(strings.Trim(name, "[]"))
 	default:

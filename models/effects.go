@@ -4,6 +4,7 @@ package models
 // The effects of the other models follow from their descriptions for the fast paths.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -69,10 +70,7 @@ func (w *wholeStore) effect(in *storeIn, out *history.Value) history.Effect {
 // etcdEffect returns the effect of a request on the whole store. Granting or revoking a lease gets a revision only if
 // it deletes keys. Every put is a change, because it raises the version of its key.
 func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
-	answer := history.Absent
-	if out != nil {
-		answer = *out
-	}
+	answer := *cmp.Or(out, &history.Absent)
 	puts := func(branch List[EtcdOp]) bool {
 		return slices.ContainsFunc(branch.Slice(), func(op EtcdOp) bool { return op.F == "put" })
 	}

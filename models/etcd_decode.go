@@ -140,10 +140,8 @@ func etcdTxnOf(request history.Value) EtcdIn {
 	comparisons, _ := request.Get("compare").Elems()
 	for _, comparison := range comparisons {
 		target := targetOf(comparison)
-		c := EtcdCompare{Key: comparison.Get("key"), Target: target, Op: "=", Value: comparison.Get(target)}
-		if op := comparison.Get("op"); op != history.Absent {
-			c.Op = decode.BareName(op)
-		}
+		op := cmp.Or(decode.BareName(comparison.Get("op")), "=")
+		c := EtcdCompare{Key: comparison.Get("key"), Target: target, Op: op, Value: comparison.Get(target)}
 		in.Compare = in.Compare.push(c)
 	}
 	branch := func(name string) (ops List[EtcdOp]) {

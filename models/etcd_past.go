@@ -81,10 +81,7 @@ func (p *pastRanges) idOf(in EtcdIn, out *history.Value) history.Value {
 
 // correction returns the right answer to a request that is wrong about the past of s, or Absent.
 func (p *pastRanges) correction(s etcdWithPast, in EtcdIn, out *history.Value) history.Value {
-	if id := p.idOf(in, out); id != history.Absent {
-		return s.corrections.Get(id)
-	}
-	return history.Absent
+	return s.corrections.Get(p.idOf(in, out))
 }
 
 // correctionsAfter returns the corrections of s, with those to the ranges at its present revision.

@@ -20,10 +20,7 @@ type etcdTxn struct {
 // all carries out a request. told: its answers are known (they are not as of
 // an earlier revision).
 func (t *etcdTxn) all(in EtcdIn, told bool) (answer []history.Member, ok bool) {
-	succeeded := true
-	for _, c := range in.Compare.Slice() {
-		succeeded = succeeded && t.compare(c)
-	}
+	succeeded := algo.All(in.Compare.Slice(), t.compare)
 	branch := in.Then
 	if !succeeded {
 		branch = in.Else

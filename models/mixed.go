@@ -366,10 +366,7 @@ func (m *mixture) soleGroup(v *history.View) (*spec.Subject, *history.View) {
 	}
 	// A part usually shares the slice of key names with m.view. If it has its own, translate each name.
 	if len(v.KeyName) != len(m.ownNames) || &v.KeyName[0] != &m.view.KeyName[0] {
-		own.KeyName = nil
-		for _, key := range v.KeyName {
-			own.KeyName = append(own.KeyName, m.ownKey[key])
-		}
+		own.KeyName = algo.Map(v.KeyName, func(key string) string { return m.ownKey[key] })
 	}
 	return m.groups[g], &own
 }
@@ -450,7 +447,7 @@ func (m *mixture) byModel(v *history.View) []spec.Group {
 // counts and notes are those of all groups together.
 func (m *mixture) subject(name string) *spec.Subject {
 	all := &spec.Subject{
-		Model: name, View: m.view, Machine: m.machine, Guess: m.guess,
+		Model: name, View: m.view, Machine: m.machine, Guess: m.guess, Guesses: m.guesses,
 		// ModelOf and TraitsOf give the model's name and traits for a part of the history.
 		ModelOf: func(v *history.View) string {
 			if s, own := m.soleGroup(v); s != nil {
@@ -465,7 +462,6 @@ func (m *mixture) subject(name string) *spec.Subject {
 			return traits.Of{}
 		},
 	}
-	all.Guesses = m.guesses
 	m.delegateOperations(all)
 	for g, s := range m.groups {
 		if s == nil {
@@ -511,23 +507,11 @@ func (m *mixture) subject(name string) *spec.Subject {
 // Asks says that it is read-only whatever it returns, and CallText is its Text without the output. ID, Where,
 // Origin and Index identify it in the history and in its file.
 func (m *mixture) delegateOperations(all *spec.Subject) {
-	all.Verb = func(x int32) string {
-		s, at := m.find(x)
-		return s.Verb(at)
-	}
-	all.Asks = func(x int32) bool {
-		s, at := m.find(x)
-		return s.Asks != nil && s.Asks(at)
-	}
-	all.Refusable = func(x int32) bool {
-		s, at := m.find(x)
-		// calls s.Refusable, but allows for that being nil
-		return s.Tests(at)
-	}
-	all.Text = func(x int32) string {
-		s, at := m.find(x)
-		return s.Text(at)
-	}
+	all.Verb = askGroup(m, func(s *spec.Subject, at int32) string { return s.Verb(at) })
+	all.Asks = askGroup(m, func(s *spec.Subject, at int32) bool { return s.Asks != nil && s.Asks(at) })
+	// Tests calls s.Refusable, but allows for that being nil.
+	all.Refusable = askGroup(m, (*spec.Subject).Tests)
+	all.Text = askGroup(m, func(s *spec.Subject, at int32) string { return s.Text(at) })
 	all.Output = func(x int32) any {
 		if s, at := m.find(x); s.Output != nil {
 			return s.Output(at)
@@ -540,22 +524,10 @@ func (m *mixture) delegateOperations(all *spec.Subject) {
 		}
 		return all.View.In.At(int(x)), all.View.Out.At(int(x))
 	}
-	all.Label = func(x int32) string {
-		s, at := m.find(x)
-		return s.ShownText(at)
-	}
-	all.CallText = func(x int32) string {
-		s, at := m.find(x)
-		return s.CallText(at)
-	}
-	all.ID = func(x int32) int64 {
-		s, at := m.find(x)
-		return s.ID(at)
-	}
-	all.Where = func(x int32) string {
-		s, at := m.find(x)
-		return s.Where(at)
-	}
+	all.Label = askGroup(m, (*spec.Subject).ShownText)
+	all.CallText = askGroup(m, func(s *spec.Subject, at int32) string { return s.CallText(at) })
+	all.ID = askGroup(m, func(s *spec.Subject, at int32) int64 { return s.ID(at) })
+	all.Where = askGroup(m, func(s *spec.Subject, at int32) string { return s.Where(at) })
 	all.Origin = func(x int32) (history.Origin, bool) {
 		s, at := m.find(x)
 		return s.Origin(at)
@@ -564,6 +536,11 @@ func (m *mixture) delegateOperations(all *spec.Subject) {
 		s, at := m.find(x)
 		return s.Index(at)
 	}
+}
+
+// askGroup returns a function that asks a question about operation x of its group s, in which it has the position at.
+func askGroup[T any](m *mixture, ask func(s *spec.Subject, at int32) T) func(x int32) T {
+	return func(x int32) T { return ask(m.find(x)) }
 }
 
 // refuter applies a rule of a model that no single step can test; see spec.Subject.Refute.

@@ -340,11 +340,11 @@ func (slashes slashMeaning) bindNamespace(
 			in.origin = originNew
 		}
 	}
-	hasPaths, nestedIn, err := splitPaths(s, slashes)
+	hasPaths, nested, err := splitPaths(s, slashes)
 	if err != nil {
 		return m, err
 	}
-	n := &namespace{hasInodes: hasInodes, joinedKey: joinDirectories(s, nestedIn)}
+	n := &namespace{hasInodes: hasInodes, joinedKey: joinDirectories(s, nested)}
 	n.numberNames(s.Ops)
 	for i := range s.Ops {
 		op := &s.Ops[i]
@@ -363,7 +363,7 @@ func (slashes slashMeaning) bindNamespace(
 			n.paths = append(n.paths, in.at, in.toAt)
 		}
 	}
-	algo.SortFunc(n.paths, comparePaths)
+	algo.SortFunc(n.paths, slices.Compare)
 	n.paths = slices.CompactFunc(n.paths, slices.Equal)
 	noticed := false
 	for i := range s.Ops {
@@ -422,13 +422,13 @@ func (n *namespace) numberNames(ops []history.Op[*dirIn, dirOut]) {
 // joinDirectories finds the sets of directories that renames connect. A rename changes two directories in one step, so
 // each set must be checked as one object. It returns the key of that object, such as "a+b", by directory. A nested key
 // belongs to the object of the key in which it lies.
-func joinDirectories(s decodedHistory[*dirIn, dirOut], nestedIn map[string]string) map[string]string {
+func joinDirectories(s decodedHistory[*dirIn, dirOut], nested map[string]splitPath) map[string]string {
 	const maxNotices, maxNamesInKey = 3, 3
 	neighbors := map[string][]string{}
 	isKey := map[string]bool{}
-	for inner, outer := range nestedIn {
-		neighbors[inner] = append(neighbors[inner], outer)
-		neighbors[outer] = append(neighbors[outer], inner)
+	for inner, at := range nested {
+		neighbors[inner] = append(neighbors[inner], at.root)
+		neighbors[at.root] = append(neighbors[at.root], inner)
 		isKey[inner] = true
 	}
 	for i := range s.Ops {

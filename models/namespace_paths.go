@@ -59,20 +59,13 @@ func (p path) contains(other path) bool {
 	return len(p) <= len(other) && slices.Equal(p, other[:len(p)])
 }
 
-func comparePaths(a, b path) int { return slices.Compare(a, b) }
-
 // pathNames returns the names between the slashes of text, without "." and empty ones.
 func pathNames(text string) []string {
 	return slices.DeleteFunc(strings.Split(text, "/"), func(name string) bool { return name == "" || name == "." })
 }
 
 // keyText returns a key without the quotes that it may have.
-func keyText(key string) string {
-	if key == "" {
-		return ""
-	}
-	return decode.BareName(history.ParseLabel(key))
-}
+func keyText(key string) string { return decode.BareName(history.ParseLabel(key)) }
 
 // below returns the rest of the path text if that is the directory dir or lies below it. Every path lies below "".
 func below(text, dir string) (rest string, ok bool) {
@@ -100,11 +93,11 @@ type pathSplitter struct {
 	hasPaths bool
 }
 
-// splitPaths sets the source and the target of every input. It returns whether the history has paths, and the key in
-// which each nested key lies.
+// splitPaths sets the source and the target of every input. It returns whether the history has paths, and the path of
+// each nested key.
 func splitPaths(
 	s decodedHistory[*dirIn, dirOut], slashes slashMeaning,
-) (hasPaths bool, nestedIn map[string]string, err error) {
+) (hasPaths bool, nested map[string]splitPath, err error) {
 	if slashes == slashUnstated {
 		if slashes, err = meaningOfSlashes(s); err != nil {
 			return false, nil, err
@@ -123,12 +116,12 @@ func splitPaths(
 		}
 	}
 	if !p.slashIsPlain {
-		nestedIn = p.nestKeys()
+		nested = p.nestKeys()
 	}
 	if p.hasPaths {
 		err = p.refuseSymbolicLinks()
 	}
-	return p.hasPaths, nestedIn, err
+	return p.hasPaths, nested, err
 }
 
 // split splits a name that operation i has.
@@ -180,8 +173,8 @@ func (p *pathSplitter) split(i int, name dirName) (splitPath, error) {
 }
 
 // nestKeys finds the nested keys, and makes their paths begin in the outermost key that they are nested in. It returns
-// that key for each.
-func (p *pathSplitter) nestKeys() map[string]string {
+// the path from that key to each.
+func (p *pathSplitter) nestKeys() map[string]splitPath {
 	isKey := map[string]bool{}
 	reached := map[dirName]bool{} // by key and path, the directories that its operations look into
 	renamed := map[dirName]bool{} // likewise, the sources and targets of renames
@@ -228,11 +221,7 @@ func (p *pathSplitter) nestKeys() map[string]string {
 		in.target = in.target.within(nested)
 		p.hasPaths = true
 	}
-	nestedIn := map[string]string{}
-	for key, at := range nested {
-		nestedIn[key] = at.root
-	}
-	return nestedIn
+	return nested
 }
 
 // within returns p as a path from the outermost key. nested has the path of each nested key.
@@ -301,8 +290,8 @@ func (n *namespace) placesOf(dir path, positions spec.Places) spec.Places {
 	if n.paths == nil {
 		return positions
 	}
-	from, _ := slices.BinarySearchFunc(n.paths, dir.child(positions.From), comparePaths)
-	to, _ := slices.BinarySearchFunc(n.paths, dir.child(positions.To), comparePaths)
+	from, _ := slices.BinarySearchFunc(n.paths, dir.child(positions.From), slices.Compare)
+	to, _ := slices.BinarySearchFunc(n.paths, dir.child(positions.To), slices.Compare)
 	return spec.Places{From: int64(from), To: int64(to)}
 }
 
@@ -333,12 +322,12 @@ func emptyStart(ops []history.Op[*dirIn, dirOut], hasPaths bool) directories {
 			made = append(made, op.In.toAt)
 		}
 	}
-	algo.SortFunc(made, comparePaths)
+	algo.SortFunc(made, slices.Compare)
 	for i := range ops {
 		in := ops[i].In
 		for _, p := range []path{in.at, in.toAt} {
 			for n := 1; n < len(p) || n == len(p) && in.f == "readdir"; n++ {
-				if _, isMade := slices.BinarySearchFunc(made, p[:n], comparePaths); isMade {
+				if _, isMade := slices.BinarySearchFunc(made, p[:n], slices.Compare); isMade {
 					break
 				}
 				if s.at(p[:n]) == noName {
