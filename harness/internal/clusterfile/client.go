@@ -54,10 +54,8 @@ func ParseClient(path string, data []byte) (*Client, error) {
 	r.readClaim(file)
 	r.readRecovery(file)
 	r.readSettings(file)
-	for _, setting := range file.Settings {
-		delete(file.Options, setting.Name) // these are for the file's commands
-	}
-	client := &Client{Source: source, HTTP: root.Get("http"), Env: file.Env, Options: file.Options}
+	options := file.AdapterConfig(adapter.Config{}).Options // without the settings, which are for the file's commands
+	client := &Client{Source: source, HTTP: root.Get("http"), Env: file.Env, Options: options}
 	given := file.Claim
 	client.NamesWorkload = file.Workload != ""
 	client.NamesProgram = given.ModelCommand != ""
@@ -78,7 +76,7 @@ func ParseClient(path string, data []byte) (*Client, error) {
 		Sessions:         given.Sessions,
 	}
 	// In a built-in workload, a store cannot tell one client at several nodes from several clients.
-	if given.MovingClients == "" && client.HTTP != nil && client.HTTP.Get("workload") == nil {
+	if given.MovingClients == "" && client.HTTP.Get("workload") == nil {
 		client.Claim.MovingClients = adapter.SessionPerNode
 	}
 	client.Workload = adapter.Workload{

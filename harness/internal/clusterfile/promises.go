@@ -41,9 +41,7 @@ func (r *reader) readFaults(file *File) {
 	})
 	r.checkPartOfClaim("actions", faultsupport.Declarations{Actions: file.Claim.Actions})
 
-	for _, name := range r.list("survives") {
-		file.Claim.Survives = append(file.Claim.Survives, faultnet.Kind(name))
-	}
+	file.Claim.Survives = algo.Map(r.list("survives"), func(name string) faultnet.Kind { return faultnet.Kind(name) })
 	r.checkPartOfClaim("survives", faultsupport.Declarations{Survives: file.Claim.Survives})
 
 	file.Claim.Moments = r.list("moments")

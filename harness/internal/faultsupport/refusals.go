@@ -94,7 +94,6 @@ func (a Abilities) Check(s *faultnet.Schedule) error {
 // checkDeclared returns an error if a step needs an action that the store does not declare, or a server that the user
 // has not named.
 func (a Abilities) checkDeclared(step faultnet.Step, nodes int) error {
-	declared := a.Actions
 	need := needOf(step)
 	var named []string
 	if need == faultkind.DeclaredAction {
@@ -104,12 +103,12 @@ func (a Abilities) checkDeclared(step faultnet.Step, nodes int) error {
 		named = append(named, step.Trigger.Match)
 	}
 	for _, name := range named {
-		if !slices.Contains(declared, name) {
+		if !slices.Contains(a.Actions, name) {
 			return fmt.Errorf("%s has no action %q; it has %s", a.Store, name,
-				cmp.Or(strings.Join(declared, ", "), "none"))
+				cmp.Or(strings.Join(a.Actions, ", "), "none"))
 		}
 	}
-	canReplace := slices.Contains(declared, adapter.RemoveMember) && slices.Contains(declared, adapter.AddMember)
+	canReplace := slices.Contains(a.Actions, adapter.RemoveMember) && slices.Contains(a.Actions, adapter.AddMember)
 	switch {
 	case need == faultkind.DeclaredAction && ChangesMembers(step.Name):
 		return fmt.Errorf("the action %s cannot run alone; use the fault replace", step.Name)

@@ -25,19 +25,13 @@ var diskOps = map[faultnet.Event]disk.Op{
 	faultnet.OnRename: disk.Rename,
 }
 
-// diskEvent is a system call that has fired a trigger, and is being held.
-type diskEvent struct {
-	node    string
-	text    string // such as "write of 4096 bytes to wal/0.wal"
-	release func() // lets the call go on; it may be called more than once
-}
-
 // awaitDiskEvent waits for the system call on which a step begins, and holds it. The calls are counted over all of the
-// step's nodes. ok is false if ctx ends first. Otherwise the caller must release the event.
-func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e diskEvent, ok bool) {
+// step's nodes. event is nil if ctx ends first. Otherwise the caller must let the call go on with release, which may be
+// called more than once.
+func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (event *Firing, release func()) {
 	released := make(chan struct{})
-	release := sync.OnceFunc(func() { close(released) })
-	fired := make(chan diskEvent, 1)
+	release = sync.OnceFunc(func() { close(released) })
+	fired := make(chan *Firing, 1)
 	var seen atomic.Int64
 	for _, id := range step.Nodes {
 		d := c.Disk(id)
@@ -50,7 +44,7 @@ func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e 
 				return nil
 			}
 			c.NoteHold(id, release)
-			fired <- diskEvent{node: id, text: phrase.Printable(call.String()), release: release}
+			fired <- &Firing{Node: id, Event: phrase.Printable(call.String())}
 			select {
 			case <-released:
 				return nil
@@ -64,12 +58,11 @@ func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e 
 		defer remove()
 	}
 	select {
-	case e = <-fired:
-		return e, true
+	case event = <-fired:
 	case <-ctx.Done():
 		release() // in case the event comes just now
-		return diskEvent{}, false
 	}
+	return event, release
 }
 
 // survivesKill reports whether a held call is performed although a fault of this kind has killed its process. As a

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -144,9 +145,7 @@ func rollBackFile(ctx context.Context, h *hit) error {
 	if err == nil {
 		backup, err = disk.BackUp(selectFiles(h))
 	}
-	if resumed := h.cluster.Resume(h.node); err == nil {
-		err = resumed
-	}
+	err = cmp.Or(err, h.cluster.Resume(h.node))
 	if err != nil {
 		return fmt.Errorf("copying the files of %s: %w", h.node, err)
 	}

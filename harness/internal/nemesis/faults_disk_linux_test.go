@@ -88,18 +88,20 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			events := make(chan diskEvent)
+			var release func()
+			events := make(chan *Firing)
 			go func() {
-				event, _ := s.cluster.awaitDiskEvent(ctx, step)
+				var event *Firing
+				event, release = s.cluster.awaitDiskEvent(ctx, step)
 				events <- event
 			}()
 			harnesstest.Eventually(t, "the hook", s.cluster.Disk("n1").MayHoldCalls)
 			s.startScript()
 			event := <-events
-			if event.text != "write of 1000 bytes to wal" || s.read("wal") != "a" {
-				t.Fatalf("held %q, with %d bytes written", event.text, len(s.read("wal")))
+			if event.Event != "write of 1000 bytes to wal" || s.read("wal") != "a" {
+				t.Fatalf("held %q, with %d bytes written", event.Event, len(s.read("wal")))
 			}
-			defer event.release() // the fault must not need this
+			defer release() // the fault must not need this
 			end := s.begin(step)
 			harnesstest.Eventually(t, "the size that the fault leaves", func() bool { return len(s.read("wal")) == size })
 			effect := end()

@@ -56,11 +56,8 @@ func (n *Nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (
 		fired, err = n.cluster.awaitLogLine(waiting, watched, armed)
 	default:
 		armed()
-		if call, ok := n.cluster.awaitDiskEvent(waiting, watched); ok {
-			fired = &Firing{Node: call.node, Event: call.text}
-			release = call.release
-			time.AfterFunc(trigger.After+holdWithin, release)
-		}
+		fired, release = n.cluster.awaitDiskEvent(waiting, watched)
+		time.AfterFunc(trigger.After+holdWithin, release)
 	}
 	if fired == nil {
 		return nil, cmp.Or(err, fmt.Errorf("its trigger did not fire: it waited for %s", narrateTrigger(trigger)))

@@ -66,9 +66,7 @@ func (f *logFile) add(text string) {
 // cutTo drops all but the first size bytes of the file.
 func (f *logFile) cutTo(size int64) {
 	f.written = size
-	if err := f.Truncate(size); f.err == nil {
-		f.err = err
-	}
+	f.err = cmp.Or(f.err, f.Truncate(size))
 }
 
 // Save brings the file up to date.

@@ -19,6 +19,7 @@ import (
 	"sync"
 
 	"pinyon/faultnet"
+	"pinyon/internal/algo"
 )
 
 // Switch forwards the packets of a private network, and applies the rules of its links.
@@ -123,11 +124,8 @@ func (s *Switch) HealAll() error {
 func (s *Switch) Counters() []faultnet.Counter {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	var counters []faultnet.Counter
-	for _, name := range slices.SortedFunc(maps.Keys(s.links), faultnet.Link.Compare) {
-		counters = append(counters, s.links[name].counter)
-	}
-	return counters
+	names := slices.SortedFunc(maps.Keys(s.links), faultnet.Link.Compare)
+	return algo.Map(names, func(name faultnet.Link) faultnet.Counter { return s.links[name].counter })
 }
 
 // receive handles a packet that a host has sent. It may modify p, and keeps no reference to it.
@@ -229,8 +227,7 @@ func (s *Switch) direction(t transit) faultnet.Way {
 // deliver writes a packet to its receiver, with the client's number moved to the other address. It restores the IP
 // addresses in t.packet afterwards, since the packet may be delivered again.
 func (s *Switch) deliver(t transit) {
-	translate := !isBroadcast(t.packet.destination())
-	if translate {
+	if !isBroadcast(t.packet.destination()) {
 		t.packet.exchangeClients()
 		defer t.packet.exchangeClients()
 	}

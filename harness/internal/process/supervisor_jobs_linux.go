@@ -73,10 +73,7 @@ func addJobs(jobs map[int]*job, parent int) {
 		if err != nil || jobs[pid] != nil {
 			continue
 		}
-		pidfd, err := unix.PidfdOpen(pid, 0)
-		if err != nil {
-			pidfd = -1
-		}
+		pidfd, _ := unix.PidfdOpen(pid, 0) // -1 if it fails
 		jobs[pid] = &job{pid: pid, pidfd: pidfd}
 	}
 }

@@ -120,9 +120,8 @@ func inherited(fd int) *os.File {
 // startSupervised reads c from the harness, and starts the command and its sidecars in a new process group. It
 // also returns the words that name each sidecar after its exit status.
 func startSupervised(c *Command) (pids []int, sidecars map[int]string, err error) {
-	const setChildSubreaper = 36 // PR_SET_CHILD_SUBREAPER
-	if _, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0); errno != 0 {
-		return nil, nil, os.NewSyscallError("prctl", errno)
+	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
+		return nil, nil, os.NewSyscallError("prctl", err)
 	}
 	if err := gob.NewDecoder(os.Stdin).Decode(c); err != nil {
 		return nil, nil, err

@@ -4,10 +4,9 @@ package shrink
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 
 	"pinyon/faultnet"
+	"pinyon/internal/algo"
 	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
@@ -20,7 +19,7 @@ func Describe(s faultnet.Schedule) string {
 		steps[noun] = append(steps[noun], fault[0])
 	}
 	var parts []string
-	for _, noun := range slices.Sorted(maps.Keys(steps)) {
+	for _, noun := range algo.SortedKeys(steps) {
 		text := phrase.Count(len(steps[noun]), noun)
 		if first := steps[noun][0]; len(steps[noun]) == 1 && first.Kind != faultnet.Action {
 			text += " of " + first.For.String()

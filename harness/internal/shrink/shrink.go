@@ -109,9 +109,7 @@ func (k *shrinker) dropFaults() {
 // dropKinds tries removing all faults of one kind, or all uses of one action. A combined schedule interleaves them,
 // so blocks of consecutive faults would take many more runs to get there.
 func (k *shrinker) dropKinds() {
-	labels := algo.Map(k.best.Steps, faultnet.Step.Label)
-	slices.Sort(labels)
-	for _, label := range slices.Compact(labels) {
+	for _, label := range algo.SortedKeys(algo.SetOf(k.best.Steps, faultnet.Step.Label)) {
 		rest := slices.DeleteFunc(slices.Clone(k.best.Steps), func(s faultnet.Step) bool { return s.Label() == label })
 		if len(rest) > 0 {
 			k.try(rest, k.best.Duration, 2)

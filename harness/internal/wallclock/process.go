@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -112,10 +113,7 @@ func (p *Process) functions() (map[string]int64, error) {
 	}
 	inUse := func(segment *elf.Prog) bool { return int64(segment.Off+segment.Memsz) > p.patchOffset() }
 	hasRoom := p.Patched() || bytes.Equal(p.image[p.patchOffset():], make([]byte, patchSize))
-	for _, segment := range library.Progs {
-		hasRoom = hasRoom && !inUse(segment)
-	}
-	if !hasRoom {
+	if !hasRoom || slices.ContainsFunc(library.Progs, inUse) {
 		return nil, fmt.Errorf("the vDSO of this kernel has no room for %d more bytes", patchSize)
 	}
 	symbols, err := library.DynamicSymbols()

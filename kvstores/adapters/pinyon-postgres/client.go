@@ -142,16 +142,14 @@ func (s *store) dialSparingly(ctx context.Context, address string) (sqlstore.Con
 	}
 	rows, _, err := conn.Run(ctx, `SELECT FROM pg_stat_activity WHERE state = 'active'
 		AND query_start < now() - interval '1 second' AND application_name = current_setting('application_name')`)
-	switch {
-	case sqlstore.Refused(err): // the user may not look, which is no reason to refuse the run
-		return conn, nil
-	case err == nil && len(rows) < maxStuckSessions:
-		return conn, nil
-	case err == nil:
+	if err == nil && len(rows) >= maxStuckSessions {
 		err = fmt.Errorf("%d of Pinyon's sessions are stuck at the server, so it opens no more", len(rows))
 	}
-	conn.Close()
-	return nil, err
+	if err != nil && !sqlstore.Refused(err) { // if the user may not look, that is no reason to refuse the run
+		conn.Close()
+		return nil, err
+	}
+	return conn, nil
 }
 
 // parse parses a URL as libpq does, with two exceptions. It allows only one host. And it never uses TLS without

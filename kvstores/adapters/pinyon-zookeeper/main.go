@@ -124,14 +124,10 @@ func (s *store) config(n adapter.Node) (config string, err error) {
 				return "", err
 			}
 		}
-		config += fmt.Sprintf("server.%d=%s:%s\n", i+1, quorum, portOf(election))
+		_, electionPort, _ := net.SplitHostPort(election)
+		config += fmt.Sprintf("server.%d=%s:%s\n", i+1, quorum, electionPort)
 	}
 	return config, nil
-}
-
-func portOf(address string) string {
-	_, port, _ := net.SplitHostPort(address)
-	return port
 }
 
 // escape quotes a value for a Java properties file, which is not UTF-8.
