@@ -101,10 +101,9 @@ func (c *causal) fits(complete bool) (*spec.Proof, error) {
 	if c.strength != Memory || !complete {
 		return nil, nil
 	}
-	states := c.inner.States
 	inner, err := c.memory()
+	inner.States += c.inner.States
 	c.inner = inner
-	c.inner.States += states
 	if inner.Kind == spec.Violation {
 		return inner.Proof, err
 	}
@@ -285,7 +284,7 @@ func (r *reader) memoryProof(process int32) *spec.Proof {
 	t := newTrace(&surely)
 	t.causality()
 	final := r.final(process)
-	past := t.reach(final, func(s spec.Step) (at, on int32) { return s.To, s.From })
+	past := t.reach(final, func(s spec.Step) [2]int32 { return [2]int32{s.To, s.From} })
 	return t.impossible(func(x int32) bool {
 		return x == final || past[x] && (!r.v.Read[x] || r.v.Process[x] == process)
 	})
@@ -293,10 +292,9 @@ func (r *reader) memoryProof(process int32) *spec.Proof {
 
 // final is the last answered operation of a process, or -1.
 func (r *reader) final(process int32) int32 {
-	ops := r.session[process]
-	for i := len(ops) - 1; i >= 0; i-- {
-		if !r.v.Info[ops[i]] {
-			return ops[i]
+	for _, x := range slices.Backward(r.session[process]) {
+		if !r.v.Info[x] {
+			return x
 		}
 	}
 	return -1

@@ -3,6 +3,7 @@ package views
 import (
 	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // mostSteps bounds the work of one round of impossible: readers times steps.
@@ -72,7 +73,7 @@ func (t *trace) impossible(member func(x int32) bool) *spec.Proof {
 // write to its key.
 func (t *trace) noLater(x int32, member func(x int32) bool) *spec.Proof {
 	r := t.r
-	reached := t.reach(x, func(s spec.Step) (at, on int32) { return s.To, s.From })
+	reached := t.reach(x, func(s spec.Step) [2]int32 { return [2]int32{s.To, s.From} })
 	for _, ops := range r.chains {
 		for i := len(ops) - 1; i >= 0; i-- {
 			w := ops[i]
@@ -98,7 +99,7 @@ func (t *trace) noEarlier(x int32, member func(x int32) bool) *spec.Proof {
 	r := t.r
 	var reached []bool // nil: everything comes after the initial value
 	if r.saw[x] >= 0 {
-		reached = t.reach(r.saw[x], func(s spec.Step) (at, on int32) { return s.From, s.To })
+		reached = t.reach(r.saw[x], func(s spec.Step) [2]int32 { return [2]int32{s.From, s.To} })
 	}
 	turn.AfterScan(&r.budget, r.v.N)
 	for _, ops := range r.chains {
@@ -123,17 +124,13 @@ func (t *trace) rival(x, w int32, member func(x int32) bool) bool {
 }
 
 // reach returns what the steps lead to from x, in the direction that ends gives.
-func (t *trace) reach(x int32, ends func(s spec.Step) (at, on int32)) []bool {
+func (t *trace) reach(x int32, ends func(s spec.Step) [2]int32) []bool {
 	const itemsPerStep = 8 // building the lists costs as much as a look at so many items
 	turn.AfterScan(&t.r.budget, t.r.v.N+itemsPerStep*len(t.steps))
-	next := make([][]int32, t.r.v.N)
-	for _, s := range t.steps {
-		at, on := ends(s)
-		next[at] = append(next[at], on)
-	}
+	next := algo.GroupPairs(t.r.v.N, algo.Map(t.steps, ends))
 	reached := make([]bool, t.r.v.N)
 	for queue := []int32{x}; len(queue) > 0; queue = queue[1:] {
-		for _, y := range next[queue[0]] {
+		for _, y := range next.Of(queue[0]) {
 			if !reached[y] {
 				reached[y] = true
 				queue = append(queue, y)

@@ -28,14 +28,14 @@ type reader struct {
 	write     []int32 // by operation: cell that it writes, or -1
 	initial   []int32 // by key code: cell that holds at first
 	cellCount int
-	rank      []int64   // by operation: place in its session
-	session   [][]int32 // by process: operations in session order
-	writers   [][]int32 // by cell
-	choices   [][]int32 // by demanding operation
-	plausible [][]int32 // if not nil, those of the choices that try takes
-	open      []int32   // operations with more than one choice, fewest first
-	sure      []bool    // operations that happened for sure
-	saw       []int32   // the assignment: by operation, writer, initially or undecided
+	rank      []int64    // by operation: place in its session
+	session   [][]int32  // by process: operations in session order
+	writers   algo.Lists // by cell
+	choices   [][]int32  // by demanding operation
+	plausible [][]int32  // if not nil, those of the choices that try takes
+	open      []int32    // operations with more than one choice, fewest first
+	sure      []bool     // operations that happened for sure
+	saw       []int32    // the assignment: by operation, writer, initially or undecided
 
 	// A pending operation precedes nothing, so the order of a session that goes on after timeouts is a tree. previous has
 	// the parent of each operation: the last completed one before it in its session, or -1.
@@ -212,24 +212,19 @@ func (r *reader) statesForCandidates() int64 {
 // candidates lists for each demand what it may have seen: a write of its value
 // to its key that is not later in its own session, or the initial value.
 func (r *reader) candidates() {
-	r.writers = make([][]int32, r.cellCount)
+	r.writers = algo.GroupIndexes(r.cellCount, r.write)
 	r.choices = make([][]int32, r.v.N)
-	for x := range int32(r.v.N) {
-		if r.write[x] >= 0 {
-			r.writers[r.write[x]] = append(r.writers[r.write[x]], x)
-		}
-	}
 	for x := range int32(r.v.N) {
 		if r.demand[x] < 0 {
 			continue
 		}
 		r.budget.Check()
-		turn.AfterScan(&r.budget, len(r.writers[r.demand[x]]))
+		turn.AfterScan(&r.budget, len(r.writers.Of(r.demand[x])))
 		var cs []int32
 		if r.initial[r.v.Key[x]] == r.demand[x] {
 			cs = append(cs, initially)
 		}
-		for _, w := range r.writers[r.demand[x]] {
+		for _, w := range r.writers.Of(r.demand[x]) {
 			if w != x && !r.after(x, w) {
 				cs = append(cs, w)
 			}
@@ -400,10 +395,8 @@ func begin(p Problem) (*reader, spec.Part, error) {
 
 // orphan returns a demand that nothing can have answered, or -1.
 func (r *reader) orphan() int32 {
-	for _, x := range r.open {
-		if len(r.choices[x]) == 0 {
-			return x
-		}
+	if len(r.open) > 0 && len(r.choices[r.open[0]]) == 0 { // the one with the fewest choices is first
+		return r.open[0]
 	}
 	return -1
 }

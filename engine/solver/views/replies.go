@@ -45,12 +45,6 @@ func FindMissedPost(p Problem, saw []spec.SawEdge) (missed MissedPost, found boo
 	if cycle != nil {
 		return missed, false
 	}
-	return r.missedPost(order)
-}
-
-// missedPost returns a MissedPost under the current assignment of sources. order has all
-// operations, and obeys causality.
-func (r *reader) missedPost(order []int32) (missed MissedPost, found bool) {
 	pasts := r.pasts(order)
 	// consider is given a read x that missed a post. It records the case, if the client of x had
 	// learned of the post through a read of another key.
@@ -88,7 +82,7 @@ func (r *reader) missedPost(order []int32) (missed MissedPost, found bool) {
 	}
 	// A read may also return a write that is concurrent with the post, but older according to other
 	// reads.
-	cycle, _ := r.diverging(pasts)
+	cycle, _ = r.diverging(pasts)
 	if cycle == nil {
 		return missed, false
 	}

@@ -80,8 +80,8 @@ func (w *weak) source(x int32) (saw, over int32, ok bool) {
 			return initially, -1, true
 		}
 	}
-	turn.AfterScan(&w.r.budget, len(w.r.writers[w.r.demand[x]]))
-	for _, y := range w.r.writers[w.r.demand[x]] {
+	turn.AfterScan(&w.r.budget, len(w.r.writers.Of(w.r.demand[x])))
+	for _, y := range w.r.writers.Of(w.r.demand[x]) {
 		if y == x || w.before(x, y) {
 			continue
 		}

@@ -73,8 +73,7 @@ func firstGroup(c *order.Clock, v *history.View) int32 {
 
 // sorts reports whether op is completed, and has a place in the given group of the clock.
 func sorts(c *order.Clock, group int32, v *history.View, op int32) bool {
-	return !v.Info[op] && c.In[op] != order.InNever && c.Out[op] != order.OutNever &&
-		(c.Within == nil || c.Within[op] == group)
+	return !v.Info[op] && c.In[op] != order.InNever && c.Out[op] != order.OutNever && c.GroupOf(op) == group
 }
 
 // layout is what all searches know of a Problem.

@@ -99,14 +99,13 @@ func (p Problem) Diagnose() Diagnosis {
 		more.txns |= only(x)
 		// Without a writer of one of the keys, a read could fail merely for lack of its value.
 		writes := m.writesAny(x, d.Keys)
-		if slices.Contains(d.Readers, int32(x)) {
-			d.OneReadEach = d.OneReadEach && m.countReads(x, d.Keys) <= 1
-			d.FitsNoState = d.FitsNoState || m.txns[x].variants[0].impossible
-		}
 		if writes {
 			d.Writers = append(d.Writers, int32(x))
 		}
-		if !slices.Contains(d.Readers, int32(x)) && (writes || !ignoreIfNeedless(more)) {
+		if slices.Contains(d.Readers, int32(x)) {
+			d.OneReadEach = d.OneReadEach && m.countReads(x, d.Keys) <= 1
+			d.FitsNoState = d.FitsNoState || m.txns[x].variants[0].impossible
+		} else if writes || !ignoreIfNeedless(more) {
 			d.Others = append(d.Others, int32(x))
 		}
 	}
