@@ -38,8 +38,14 @@ func fullReadOps() []decode.Operation[decode.ElementIn, taken] {
 
 // setAnalysis completes an analysis of such a set. As in Jepsen, a read of null is
 // the empty set, unless the user said otherwise.
-func setAnalysis(a Analysis, judge func(b *object[decode.ElementIn, taken])) Analysis {
-	a = perKey(a, fullReadOps(), judge)
+func setAnalysis(a Analysis, judge func(*object[decode.ElementIn, taken], setHistory)) Analysis {
+	a = perKey(a, fullReadOps(), func(b *object[decode.ElementIn, taken]) {
+		if s := collect(b); len(s.reads) > 0 {
+			judge(b, s)
+		} else {
+			b.settle(spec.Vacuous, "no read returned a result")
+		}
+	})
 	a.Traits.NilIsEmpty, a.Traits.Updates = true, []string{"add"}
 	run := a.Run
 	a.Run = func(h *history.Raw, o decode.Options) (*Result, error) {
@@ -121,12 +127,7 @@ func setFull() Analysis {
 	}, judgeSetFull)
 }
 
-func judgeSetFull(b *object[decode.ElementIn, taken]) {
-	s := collect(b)
-	if len(s.reads) == 0 {
-		b.settle(spec.Vacuous, "no read returned a result")
-		return
-	}
+func judgeSetFull(b *object[decode.ElementIn, taken], s setHistory) {
 	for _, v := range s.seen.values {
 		s.unexpected(b, v, s.seen.by[v])
 	}
@@ -198,12 +199,7 @@ func setFinal() Analysis {
 	}, judgeSetFinal)
 }
 
-func judgeSetFinal(b *object[decode.ElementIn, taken]) {
-	s := collect(b)
-	if len(s.reads) == 0 {
-		b.settle(spec.Vacuous, "no read returned a result")
-		return
-	}
+func judgeSetFinal(b *object[decode.ElementIn, taken], s setHistory) {
 	final := s.reads[0]
 	for _, r := range s.reads {
 		if b.when.ReturnTime(r) >= b.when.ReturnTime(final) {

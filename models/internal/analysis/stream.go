@@ -65,7 +65,7 @@ func newStreams(h *history.Raw, ids *offsetIDs) *streams {
 		byName:        map[string]*partition{},
 		byKey:         map[string]*partition{},
 		consumers:     map[history.Value]*consumer{},
-		jumps:         map[membership]*jumps{},
+		jumps:         map[membership]jumps{},
 		commitProofs:  map[int][]int{},
 		sendsAndPolls: map[int]bool{},
 	}
@@ -82,8 +82,8 @@ type streams struct {
 	byName, byKey     map[string]*partition
 	consumers         map[history.Value]*consumer // by client
 	acknowledgedSends lastReturns
-	jumps             map[membership]*jumps // by group and partition
-	sendsAndPolls     map[int]bool          // the transactions that both send and poll
+	jumps             map[membership]jumps // by group and partition
+	sendsAndPolls     map[int]bool         // the transactions that both send and poll
 	hasTransactions   bool
 	repeated          repeatedValues
 	// singleRecords are the polls that returned one [offset, value], each with that pair as its value.
@@ -126,8 +126,7 @@ func (s *streams) judge() *Result {
 	var ledgers []*ledger
 	s.reconcileAll()
 	s.checkCycles()
-	unchecked := 0     // acknowledged records that no consumer got far enough to receive
-	example := noIndex // the send of the first such record
+	var unchecked []observation // the sends of acknowledged records that no consumer got far enough to receive
 	for _, p := range s.partitions {
 		ledgers = append(ledgers, &p.ledger)
 		// slotOf has the slot of each write, by its index in p.writes.
@@ -137,15 +136,11 @@ func (s *streams) judge() *Result {
 		p.checkRuns()
 		// withoutOffset has the possible positions of the records that have no offset and that no consumer received.
 		withoutOffset := p.boundUnreceived(slotOf)
-		s.checkGroups(p, withoutOffset)
-		for _, send := range s.checkUnseen(p, withoutOffset) {
-			unchecked++
-			if example == noIndex {
-				example = send.op
-			}
-		}
+		runsOf := p.runsByGroup()
+		s.checkGroups(p, runsOf, withoutOffset)
+		unchecked = append(unchecked, s.checkUnseen(p, withoutOffset)...)
 		// whether any query of a group's offset followed a commit
-		commitsTested := s.checkCommits(p)
+		commitsTested := s.checkCommits(p, runsOf)
 		if !commitsTested && len(p.reads) == 0 {
 			p.settle(spec.Vacuous, "no poll returned a record")
 		}
@@ -153,10 +148,11 @@ func (s *streams) judge() *Result {
 			r.add(p.part, p.found)
 		}
 	}
-	if unchecked > 0 && r.Kind == spec.Consistent {
+	if len(unchecked) > 0 && r.Kind == spec.Consistent {
+		example := unchecked[0].op
 		var f findings
 		f.report(false, "unseen", []int{example}, "nobody polled %d of the acknowledged records, such as that of %s; "+
-			"to check them, end the test by polling until nothing is returned", unchecked, s.where(example))
+			"to check them, end the test by polling until nothing is returned", len(unchecked), s.where(example))
 		r.Findings = append(r.Findings, f.found...)
 	}
 	r.Counts.Keys = len(r.Parts)

@@ -24,15 +24,13 @@ type commits struct {
 	queried []observation // the offset is noOffset if the query found none
 	// mayBeCommitted has, by offset, the commits of that offset that may have happened. Only their times matter,
 	// so they are kept as jumps to an unknown offset.
-	mayBeCommitted map[int64]*jumps
+	mayBeCommitted map[int64]jumps
 }
 
 // commitsOf returns the commits of the offset that a query returned which may have happened before it returned.
 func (c *commits) commitsOf(w when, query observation) lastReturns {
 	var found jumpBound
-	if tried := c.mayBeCommitted[query.offset]; tried != nil {
-		tried.until(w, query.op, &found)
-	}
+	c.mayBeCommitted[query.offset].until(w, query.op, &found)
 	return found.toUnknown
 }
 
@@ -58,17 +56,13 @@ func (p *partition) progressOf(group string, runs []*consumerRun) *groupProgress
 	}
 	algo.SortStableFunc(lastReads, func(a, b observation) int { return p.ByCall(a.op, b.op) })
 	for _, read := range lastReads {
-		g.polls.add(p.when, read.op, read.offset+1)
+		g.polls = g.polls.with(p.when, read.op, read.offset+1)
 	}
 	return g
 }
 
 // checkCommits applies the rules of this file to p. It returns whether any query followed a commit.
-func (s *streams) checkCommits(p *partition) (tested bool) {
-	if len(p.commits) == 0 {
-		return false
-	}
-	runsOf := p.runsByGroup()
+func (s *streams) checkCommits(p *partition, runsOf map[string][]*consumerRun) (tested bool) {
 	for _, group := range algo.SortedKeys(p.commits) {
 		progress := p.progressOf(group, runsOf[group])
 		s.noticeSkippingCommit(p, progress)

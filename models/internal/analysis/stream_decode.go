@@ -603,13 +603,14 @@ func (s *streams) commit(i int) error {
 			return ok
 		}
 		for _, group := range groups {
-			getOrCreate(s.jumps, membership{group: group, partition: p, byCommit: true}).add(s.when, i, offset)
+			m := membership{group: group, partition: p, byCommit: true}
+			s.jumps[m] = s.jumps[m].with(s.when, i, offset)
 			c := getOrCreate(p.commits, group)
 			if c.mayBeCommitted == nil {
-				c.mayBeCommitted = map[int64]*jumps{}
+				c.mayBeCommitted = map[int64]jumps{}
 			}
 			// This list of jumps only keeps the times of the commits of one offset, so they have no target.
-			getOrCreate(c.mayBeCommitted, offset).add(s.when, i, noOffset)
+			c.mayBeCommitted[offset] = c.mayBeCommitted[offset].with(s.when, i, noOffset)
 			if len(groups) == 1 { // otherwise it is not known for which group it counts
 				c.stored = append(c.stored, observation{op: i, offset: offset, value: l})
 			}

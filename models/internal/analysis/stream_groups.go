@@ -45,14 +45,14 @@ func (b *jumpBound) mayHaveSkipped(w when, offset int64, send int) bool {
 	return offset < b.to || !b.toUnknown.precede(w, send)
 }
 
-// add appends a jump by operation op to the offset to.
-func (j *jumps) add(w when, op int, to int64) {
+// with appends a jump by operation op to the offset to.
+func (j jumps) with(w when, op int, to int64) jumps {
 	next := jump{op: op, to: to}
-	if n := len(*j); n > 0 {
-		next.soFar = (*j)[n-1].soFar
+	if n := len(j); n > 0 {
+		next.soFar = j[n-1].soFar
 	}
 	next.soFar.add(w, op, to)
-	*j = append(withSpareCapacity(*j), next)
+	return append(withSpareCapacity(j), next)
 }
 
 // until adds to bound the jumps that may have happened before op returned.
@@ -83,26 +83,22 @@ type membership struct {
 // jump notes that operation i may have moved the groups of its consumer to the offset to in p.
 func (s *streams) jump(i int, p *partition, to int64) {
 	for _, group := range s.consumer(i).groups {
-		getOrCreate(s.jumps, membership{group: group, partition: p}).add(s.when, i, to)
+		m := membership{group: group, partition: p}
+		s.jumps[m] = s.jumps[m].with(s.when, i, to)
 	}
 }
 
 // jumpBoundAt returns how far a group may have jumped in p by the time that the operation poll returned.
 func (s *streams) jumpBoundAt(p *partition, group string, poll int) jumpBound {
 	r := s.moveBoundAt(p, group, poll)
-	if j := s.jumps[membership{group: group, partition: p, byCommit: true}]; j != nil {
-		j.until(s.when, poll, &r)
-	}
+	s.jumps[membership{group: group, partition: p, byCommit: true}].until(s.when, poll, &r)
 	return r
 }
 
 // moveBoundAt is jumpBoundAt without the commits.
 func (s *streams) moveBoundAt(p *partition, group string, poll int) (r jumpBound) {
-	for _, m := range []membership{{group: group, partition: p}, {group: group}} {
-		if j := s.jumps[m]; j != nil {
-			j.until(s.when, poll, &r)
-		}
-	}
+	s.jumps[membership{group: group, partition: p}].until(s.when, poll, &r)
+	s.jumps[membership{group: group}].until(s.when, poll, &r)
 	return r
 }
 
@@ -126,8 +122,7 @@ func (p *partition) runsByGroup() map[string][]*consumerRun {
 // withoutOffset are the committed records that have no offset and that no consumer received. Each lies below the
 // slot above, at lowestOffset or higher, and at the highest right below the slot lastGap. reportUnreceived reports
 // one as lost, and its message names next, a read that went past the record.
-func (s *streams) checkGroups(p *partition, withoutOffset []*unreceived) {
-	runsOf := p.runsByGroup()
+func (s *streams) checkGroups(p *partition, runsOf map[string][]*consumerRun, withoutOffset []*unreceived) {
 	justBelow := map[int][]*unreceived{}
 	for _, record := range withoutOffset {
 		justBelow[record.lastGap] = append(justBelow[record.lastGap], record)

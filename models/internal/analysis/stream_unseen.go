@@ -144,18 +144,16 @@ func (p *partition) reportUnreceived(record *unreceived) {
 		ops = append(ops, below.op)
 		place = "after " + p.show(below) + " and " + place
 	}
+	reason := "no offset is left for it"
+	if next := record.next; next.op != noIndex {
+		ops = slices.Insert(ops, 0, next.op)
+		reason = p.where(next.op) + " went on to offset " + p.offsetText(next.offset)
+	}
 	// withCommitProof adds, for a pending transaction, the poll that shows that it committed, and a clause that
 	// says so.
-	next := record.next
-	if next.op == noIndex {
-		ops, proof := p.withCommitProof(record.op, ops...)
-		p.report(true, "lost record", ops, "%s sent %s %s, but nobody received it, and no offset is left for it%s",
-			p.where(record.op), p.show(record.observation), place, proof)
-		return
-	}
-	ops, proof := p.withCommitProof(record.op, slices.Insert(ops, 0, next.op)...)
-	p.report(true, "lost record", ops, "%s sent %s %s, but nobody received it, and %s went on to offset %s%s",
-		p.where(record.op), p.show(record.observation), place, p.where(next.op), p.offsetText(next.offset), proof)
+	ops, proof := p.withCommitProof(record.op, ops...)
+	p.report(true, "lost record", ops, "%s sent %s %s, but nobody received it, and %s%s",
+		p.where(record.op), p.show(record.observation), place, reason, proof)
 }
 
 // coverage says which records a run must have seen, given that it read to the end of the log.
