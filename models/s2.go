@@ -87,13 +87,11 @@ func s2Step(s S2Stream, in S2In, out *S2Out) (next S2Stream, ok bool) {
 	case "read", "check-tail":
 		return s, out == nil || out.Tail == s.Tail && (!out.HasHash || out.Hash == s.Hash)
 	case "append":
-		switch n := in.records(); {
-		case in.Match >= 0 && in.Match != s.Tail, in.Fence != history.Absent && in.Fence != s.Token, n > math.MaxInt64-s.Tail:
+		n := in.records()
+		if in.Match >= 0 && in.Match != s.Tail || in.Fence != history.Absent && in.Fence != s.Token || n > math.MaxInt64-s.Tail {
 			return s, false
-		default:
-			next = S2Stream{Tail: s.Tail + n, Hash: s.Hash, Token: s.Token}
 		}
-		next.Token = cmp.Or(in.Set, next.Token)
+		next = S2Stream{Tail: s.Tail + n, Hash: s.Hash, Token: cmp.Or(in.Set, s.Token)}
 		if out != nil && out.Tail != next.Tail {
 			return s, false
 		}

@@ -37,9 +37,7 @@ func Semaphore(permits int64) spec.Model[int64, SemaphoreIn, history.Value] {
 			}
 			return lockText(in.F+" "+strconv.FormatInt(in.N, 10), out)
 		},
-		Describe: func(s int64) string {
-			return strconv.FormatInt(s, 10) + " of " + strconv.FormatInt(permits, 10) + " permits"
-		},
+		Describe: func(s int64) string { return fmt.Sprintf("%d of %d permits", s, permits) },
 
 		Refusable: func(in SemaphoreIn, out *history.Value) bool { return lockRefusable(in.F, out) },
 		Why: func(s int64, _ SemaphoreIn, _ *history.Value) string {

@@ -20,13 +20,11 @@ func Stack(initial ...history.Value) spec.Model[List[history.Value], StackIn, hi
 	first := ListOf(initial...)
 	return spec.Model[List[history.Value], StackIn, history.Value]{
 		Name: "stack", Family: traits.Container,
-		Init:     func() List[history.Value] { return first },
-		Apply:    stackApply,
-		ReadOnly: ops.readOnly,
-		Text:     ops.text,
-		Describe: func(s List[history.Value]) string {
-			return listed("[", s.Len(), Run{s, s.Len()}.words(), " ", "]")
-		},
+		Init:      func() List[history.Value] { return first },
+		Apply:     stackApply,
+		ReadOnly:  ops.readOnly,
+		Text:      ops.text,
+		Describe:  label[List[history.Value]],
 		Container: containerOf(spec.LIFO, len(initial), ops.access),
 		Elements:  describeElements(initial, ops.access),
 

@@ -12,13 +12,10 @@ import (
 // answered appends an answer in words: "read = 17", "dequeue = empty" (where
 // null is called empty), "read (no answer)".
 func answered(text string, out *history.Value, null string) string {
-	switch {
-	case out == nil:
+	if out == nil {
 		return text + " (no answer)"
-	case *out == history.Null:
-		return text + " = " + null
 	}
-	return text + " = " + out.Label()
+	return text + " = " + orNull(*out, null)
 }
 
 // orNull writes a value, with a word for null.

@@ -15,6 +15,7 @@ package models
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -65,10 +66,7 @@ func tableModel(
 	})
 	m.Cells.Rows = initialRows
 	t.keys = sync.OnceValue(func() []history.Value {
-		keys := slices.Clone(initialRows())
-		for key := range names().keys {
-			keys = append(keys, key)
-		}
+		keys := slices.AppendSeq(slices.Clone(initialRows()), maps.Keys(names().keys))
 		algo.SortFunc(keys, spec.KeyOrder)
 		return slices.Compact(keys)
 	})

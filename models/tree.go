@@ -176,8 +176,7 @@ func (m tree) insert(x *node) tree {
 		return x.with(n.left, n.right)
 	case above(x, &n):
 		// A key that stands above the root is not in the tree yet.
-		left, right := m.split(x.key)
-		return x.with(left, right)
+		return x.with(m.split(x.key))
 	case c < 0:
 		return n.with(n.left.insert(x), n.right)
 	}

@@ -55,7 +55,7 @@ func couldBe(v history.Value, clues valueClues) bool {
 // answeredDelete is a delete that returned whether the key existed, and a listedName shows that it exists.
 func learnValue(clues valueClues, in KVIn, out *history.Value) (found []history.Value, rest []valueClues) {
 	switch reads := in.F == "get" || in.F == "read"; {
-	case reads && out == nil:
+	case out == nil && (reads || in.F == listedName || in.F == "exists"):
 		rest = []valueClues{clues}
 	case reads, out != nil && (in.F == "swap" || in.F == "get-or-put"):
 		found = []history.Value{*out}
@@ -69,8 +69,6 @@ func learnValue(clues valueClues, in KVIn, out *history.Value) (found []history.
 		return append(found, unseenValue), nil
 	case (in.F == answeredDelete || in.F == "replace") && out != nil && *out == history.True:
 		return []history.Value{unseenValue}, nil // the key existed, which no clue can contradict
-	case (in.F == listedName || in.F == "exists") && out == nil:
-		rest = []valueClues{clues}
 	case in.F == listedName, in.F == "exists" && *out == history.True:
 		rest = []valueClues{excluding(clues, history.Null)}
 	case in.F == answeredDelete && out != nil, in.F == "replace", in.F == "exists":

@@ -42,12 +42,9 @@ func unorderedSteps(s Tree[Pile], in QueueIn, out *history.Value) []Tree[Pile] {
 	default:
 		panic(noSuch("unordered-queue", in.F))
 	}
-	none := s.empty()
 	switch {
-	case none && (out == nil || *out == history.Null), in.F == "peek" && out == nil:
+	case s.empty() && (out == nil || *out == history.Null), in.F == "peek" && out == nil:
 		return []Tree[Pile]{s}
-	case none:
-		return nil
 	case out == nil:
 		var next []Tree[Pile]
 		for v := range s.All() {

@@ -116,17 +116,15 @@ func consecutiveWhy(s Versioned, in VersionedIn, out *Versioned) string {
 }
 
 func versionedText(in VersionedIn, out *Versioned) string {
+	var answer *history.Value
+	if out != nil {
+		answer = &out.Answer
+	}
 	switch {
 	case in.F == "delete":
-		text := "delete" + decode.Unless(in.Version == history.Absent, " version "+in.Version.Label())
-		if out == nil {
-			return answered(text, nil, "")
-		}
-		return answered(text, &out.Answer, "")
-	case in.F == "put" && out == nil:
-		return "put " + in.Value.Label() + " over version " + in.Version.Label() + " (no answer)"
+		return answered("delete"+decode.Unless(in.Version == history.Absent, " version "+in.Version.Label()), answer, "")
 	case in.F == "put":
-		return "put " + in.Value.Label() + " over version " + in.Version.Label() + " = " + out.Answer.Label()
+		return answered("put "+in.Value.Label()+" over version "+in.Version.Label(), answer, "null")
 	case out == nil:
 		return "get (no answer)"
 	}

@@ -367,14 +367,14 @@
 
 - rule: An append needs the tail that it names.
   file: s2.go
-  old: 'case in.Match >= 0 && in.Match != s.Tail,'
-  new: 'case false,'
+  old: 'in.Match >= 0 && in.Match != s.Tail'
+  new: 'false'
   test: TestS2EqualsTwin
 
 - rule: An append needs the token that it names.
   file: s2.go
-  old: 'in.Fence != history.Absent && in.Fence != s.Token,'
-  new: 'false,'
+  old: 'in.Fence != history.Absent && in.Fence != s.Token'
+  new: 'false'
   test: TestS2EqualsTwin
 
 - rule: An append returns the tail behind its records.
@@ -385,8 +385,8 @@
 
 - rule: An append may set the token.
   file: s2.go
-  old: 'cmp.Or(in.Set, next.Token)'
-  new: 'cmp.Or(next.Token)'
+  old: 'cmp.Or(in.Set, s.Token)'
+  new: 'cmp.Or(s.Token)'
   test: TestS2EqualsTwin
 
 - rule: A read returns the hash of the stream.
