@@ -93,6 +93,5 @@ func (j *job) explainByOrder(res Result) *spec.Explanation {
 	// A search that the Porcupine drop-in began (FirstTry) numbers states in its own way, so the state after the
 	// order is computed again.
 	res.DeepestState = j.statesAfter(j.Machine, res.Deepest)
-	// j.problem is the subhistory as the general search takes it.
 	return Explain(j.problem(), res, j.Focus)
 }

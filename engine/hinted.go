@@ -78,7 +78,7 @@ func (j *job) alongHintedOrder(engine plan.Engine) plan.Outcome {
 	t.Engine = engine
 	t.Mute = true // a violation of this stricter order means nothing, and needs no explanation
 	t.Guess = nil // nor are unknown initial values guessed here
-	// These three would bring back the order of the level.
+	// These two would bring back the order of the level.
 	t.Window = nil
 	t.Lags = nil
 	o, _ := Run(t)

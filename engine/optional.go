@@ -30,19 +30,17 @@ type lane struct {
 }
 
 func newOptionals(p Problem, class, object []int32) *optionals {
-	o := &optionals{slot: make([]int32, p.View.N)}
+	o := &optionals{}
 	for i := range int32(p.View.N) {
-		if o.slot[i] = -1; p.Graph.Optional[i] && (p.View.Idle == nil || !p.View.Idle[i]) {
+		if p.Graph.Optional[i] && !isSet(p.View.Idle, i) {
 			o.ops = append(o.ops, i)
 		}
 	}
 	order.SortBy(o.ops, p.View.Call)
+	o.slot = order.Places(o.ops, p.View.N)
 	o.relevant = newRelevance(p, o.ops)
 	o.bits = make([]byte, (len(o.ops)+7)/8)
 	o.at = make([][2]int32, len(o.ops))
-	for k, x := range o.ops {
-		o.slot[x] = int32(k)
-	}
 	in, _, timed := p.Graph.Interval()
 	o.timed = timed
 	byIn := slices.Clone(o.ops)
