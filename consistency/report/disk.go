@@ -5,8 +5,8 @@ package report
 
 import (
 	"fmt"
-	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -65,9 +65,7 @@ func (in *Input) diskLines() []string {
 			lines = append(lines, "  "+cause)
 		}
 		lines = append(lines, "    "+change.String())
-		if rule := phrase.Printable("  " + change.Rule + ": " + change.Reason); !slices.Contains(rules, rule) {
-			rules = append(rules, rule)
-		}
+		rules = algo.AppendNew(rules, phrase.Printable("  "+change.Rule+": "+change.Reason))
 	}
 	if omitted > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more, which faults.jsonl lists", omitted))

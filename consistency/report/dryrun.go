@@ -104,8 +104,7 @@ func DryRunJSON(w io.Writer, runs []*DryRun) error {
 	for _, run := range runs {
 		f := file{DryRun: run}
 		if run.Err != nil {
-			f.Error = errorOf(run.Err)
-			f.Error.Code = run.ErrCode
+			f.Error = errorOf(run.Err, run.ErrCode)
 		}
 		files = append(files, f)
 	}

@@ -296,7 +296,7 @@ func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 		return []string{p.Reason}
 	}
 	if a == nil {
-		return in.reworded(readable(in.searchView(p, false)))
+		return in.reworded(algo.Map(in.searchView(p, false), history.Readable))
 	}
 	return slices.Concat(answer(a), draw(a, defaultWidth, false), factLines(a, maxWidth), sentences(a))
 }

@@ -123,7 +123,7 @@ func (in *Input) sentencesOfExtent() []string {
 	if w.clock.Timed {
 		list = append(list, w.ending())
 	}
-	return readable(withoutEmpty(list))
+	return algo.Map(withoutEmpty(list), history.Readable)
 }
 
 // extentWords writes the sentences about an Extent. Each method returns "" if it has nothing to say.

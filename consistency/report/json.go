@@ -216,8 +216,7 @@ func reportOf(in *Input) fileReport {
 		Keys: []keyReport{}, Findings: []any{}, Notices: []string{},
 	}
 	if in.Err != nil || in.Verdict == nil {
-		f.Error = errorOf(in.Err)
-		f.Error.Code = in.ErrCode
+		f.Error = errorOf(in.Err, in.ErrCode)
 		return f
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
@@ -261,11 +260,11 @@ func engines(v *spec.Verdict) string {
 	return strings.Join(algo.SortedKeys(names), "+")
 }
 
-func errorOf(err error) *errorReport {
+func errorOf(err error, code int) *errorReport {
 	if e, ok := errors.AsType[*history.Error](err); ok {
-		return &errorReport{Message: err.Error(), Path: e.Path, Line: e.Line, Column: e.Col}
+		return &errorReport{Code: code, Message: err.Error(), Path: e.Path, Line: e.Line, Column: e.Col}
 	}
-	return &errorReport{Message: fmt.Sprint(err)}
+	return &errorReport{Code: code, Message: fmt.Sprint(err)}
 }
 
 func keyReportOf(in *Input, p *spec.Part, a *anomaly.Anomaly) keyReport {

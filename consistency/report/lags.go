@@ -338,21 +338,20 @@ func (m Staleness) sentencesOnBounds() (list []string) {
 	for _, b := range measures {
 		switch {
 		case b.Smallest == nil:
-			continue
 		case b.None:
 			return []string{"No bound holds, because the history also has a violation other than staleness. " +
 				"To see it, use --max-staleness " + b.hugeBound + "."}
 		case b.Holds == b.AtLeast:
 			exactFlags = append(exactFlags, "--max-staleness "+b.text(b.Holds))
+			if b.Holds > b.maxInTable {
+				aboveTable = append(aboveTable, "in "+b.name)
+			}
 		case b.Holds < 0:
 			list = append(list, fmt.Sprintf("The smallest bound in %s is undecided: it is at least %s.",
 				b.name, b.text(b.AtLeast)))
 		default:
 			list = append(list, fmt.Sprintf("The smallest bound in %s is undecided: it is at least %s, and %s holds.",
 				b.name, b.text(b.AtLeast), b.text(b.Holds)))
-		}
-		if b.AtLeast > b.maxInTable && b.Holds == b.AtLeast {
-			aboveTable = append(aboveTable, "in "+b.name)
 		}
 	}
 	if aboveTable != nil && m.Key.Total.Reads > 0 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
 
@@ -55,6 +56,27 @@ type Crash struct {
 func (c Crash) String() string {
 	after := time.Duration(c.At).Round(time.Millisecond)
 	return fmt.Sprintf("node %s exited by itself after %v (%s): %s", c.Node, after, c.Status, c.Message)
+}
+
+// LostWrites counts the acknowledged writes that no node had after recovery, over all keys.
+type LostWrites struct {
+	Writes int `json:"writes"`
+	Keys   int `json:"keys"` // how many keys those writes belong to
+	// Fails says that the loss is a violation: nobody has said that the store may lose writes, and no node that could
+	// have them was left unread.
+	Fails bool `json:"fails,omitempty"`
+	// Unread lists the nodes that may still have the writes, since their final reads failed.
+	Unread []string `json:"unread,omitempty"`
+}
+
+func (l *LostWrites) String() string {
+	writes := phrase.Count(l.Writes, "acknowledged write")
+	keys := phrase.Count(l.Keys, "key")
+	if len(l.Unread) > 0 {
+		return fmt.Sprintf("%s in %s may be lost (%s could not be read)", writes, keys, strings.Join(l.Unread, ", "))
+	}
+	// A lost write that was later overwritten leaves no trace in the final reads.
+	return fmt.Sprintf("the store lost at least %s in %s", writes, keys)
 }
 
 // An Unavailability is a failure to recover after all faults had healed. Either a node that should be running served

@@ -64,10 +64,8 @@ func stalenessOf(m *consistency.Staleness) *stalenessReport {
 }
 
 func staleCountOf(m *consistency.Staleness, c consistency.StaleCount, name *string) staleCount {
-	r := staleCount{Name: name, Reads: c.Reads, Stale: c.Stale, MaxVersions: c.MaxVersions}
-	if c.Reads > 0 {
-		r.Share = float64(c.Stale) / float64(c.Reads)
-	}
+	share := float64(c.Stale) / float64(max(c.Reads, 1))
+	r := staleCount{Name: name, Reads: c.Reads, Stale: c.Stale, Share: share, MaxVersions: c.MaxVersions}
 	if m.Timed {
 		r.MaxTime = &c.MaxTime
 	}

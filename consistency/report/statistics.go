@@ -159,11 +159,8 @@ func CompareHarm(a, b FaultImpact) int {
 	return cmp.Or(cmp.Compare(a.Unavailable(), b.Unavailable()), cmp.Compare(a.Recovery, b.Recovery))
 }
 
-// WorstFault returns the index of the fault that hurt most, or -1 if none did any harm. s may be nil.
+// WorstFault returns the index of the fault that hurt most, or -1 if none did any harm.
 func (s *Statistics) WorstFault() int {
-	if s == nil {
-		return -1
-	}
 	index := -1
 	var worst FaultImpact
 	for i, f := range s.Faults {

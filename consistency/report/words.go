@@ -17,11 +17,6 @@ func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
 // stays text.
 func printable(s string) string { return phrase.Printable(history.Readable(s)) }
 
-// readable is history.Readable for each of lines.
-func readable(lines []string) []string {
-	return phrase.Each(lines, history.Readable)
-}
-
 // Colours of a terminal, by what they stand for.
 const (
 	plain  = "\x1b[0m"

@@ -81,7 +81,12 @@ type edge struct {
 	Why    string         `json:"why"`
 	Short  string         `json:"short,omitempty"`
 	Closes bool           `json:"closes,omitempty"`
-	dependency
+	// The rest is what an edge between transactions has of an anomaly.Link.
+	Kind     string `json:"kind,omitempty"`
+	Key      string `json:"key,omitempty"`
+	FromStep int    `json:"fromStep,omitempty"`
+	ToStep   int    `json:"toStep,omitempty"`
+	Supports bool   `json:"supports,omitempty"`
 }
 
 // opEdge is an edge between two of data.Ops. A page has thousands, so it has only the fields that these need.
@@ -90,15 +95,6 @@ type opEdge struct {
 	To     int32          `json:"to"`
 	Source anomaly.Source `json:"source"`
 	Why    string         `json:"why,omitempty"` // a detail for the script's sentence; see run.why
-}
-
-// dependency is what an edge between transactions has of an anomaly.Link.
-type dependency struct {
-	Kind     string `json:"kind,omitempty"`
-	Key      string `json:"key,omitempty"`
-	FromStep int    `json:"fromStep,omitempty"`
-	ToStep   int    `json:"toStep,omitempty"`
-	Supports bool   `json:"supports,omitempty"`
 }
 
 type fault struct {

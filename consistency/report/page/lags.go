@@ -136,11 +136,9 @@ func (b builder) lagSection() (*lagSection, *lagPlots) {
 		return section, nil
 	}
 
-	plots := &lagPlots{}
 	nodes := b.choosePlottedNodes(s)
-	for _, code := range nodes.codes {
-		plots.Nodes = append(plots.Nodes, cmp.Or(b.limits.Short(b.v.NodeName[code]), "(no node)"))
-	}
+	name := func(code int32) string { return cmp.Or(b.limits.Short(b.v.NodeName[code]), "(no node)") }
+	plots := &lagPlots{Nodes: algo.Map(nodes.codes, name)}
 	section.MoreNodes = nodes.omitted
 
 	// Plot each measure that the bound has. Without a bound, plot time if the history has times.

@@ -80,12 +80,10 @@ func (b builder) logMoments() []logMoment {
 	}
 	var first logMoment
 	switch {
-	case failure == nil:
-		return []logMoment{healed}
-	case failure.At != 0:
+	case failure != nil && failure.At != 0:
 		return []logMoment{{at: failure.At, text: capital(failure.Text)}}
-	case failure.Verdict != report.Unavailable: // nobody knows when writes were lost, or nodes came to disagree
-		return []logMoment{healed}
+	case failure == nil || failure.Verdict != report.Unavailable:
+		return []logMoment{healed} // nobody knows when writes were lost, or nodes came to disagree
 	case failure.Symptom == report.SymptomStuck:
 		stuck := run.Replicas.Stuck[0]
 		first.at = stuck.Since

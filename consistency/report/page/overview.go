@@ -37,11 +37,9 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 	for i := range o.Calls {
 		o.Calls[i] = make([]int, columns)
 	}
-	var cells [2][][19 * rowsPerDecade]int32 // by outcome, column and row; empty if there are no latencies
-	if r.clock.Timed {
-		for outcome := range cells {
-			cells[outcome] = make([][19 * rowsPerDecade]int32, columns)
-		}
+	var cells [2][][19 * rowsPerDecade]int32 // by outcome, column and row
+	for outcome := range cells {
+		cells[outcome] = make([][19 * rowsPerDecade]int32, columns)
 	}
 	var stale, violations []int32
 	for x := range int32(len(r.byCall)) {

@@ -46,13 +46,10 @@ func (d *data) packed() ([]byte, error) {
 // compressed returns d as JSON that gzip has compressed at this level.
 func (d *data) compressed(level int) ([]byte, error) {
 	var b bytes.Buffer
-	z, err := gzip.NewWriterLevel(&b, level)
-	if err != nil {
-		return nil, err
-	}
+	z, _ := gzip.NewWriterLevel(&b, level) // only an invalid level is an error
 	encoder := json.NewEncoder(z)
 	encoder.SetEscapeHTML(false) // the page has the data only in base64
-	err = errors.Join(encoder.Encode(d), z.Close())
+	err := errors.Join(encoder.Encode(d), z.Close())
 	return b.Bytes(), err
 }
 

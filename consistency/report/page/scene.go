@@ -131,7 +131,7 @@ func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 	rank(len(s.Core), func(i int) *span { return &s.Core[i].Order })
 	for _, l := range head(a.Links, b.limits.Rows) {
 		s.Links = append(s.Links, edge{l.From, l.To, l.Source, b.limits.Long(l.Why), short(l.Short), l.Closes,
-			dependency{l.Dependency, short(l.Key), l.FromStep, l.ToStep, l.Supports}})
+			l.Dependency, short(l.Key), l.FromStep, l.ToStep, l.Supports})
 	}
 	if bound := a.Bound; bound != nil && bound.After >= 0 && s.Timed {
 		from := s.Core[bound.After].Time.to

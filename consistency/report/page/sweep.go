@@ -354,6 +354,30 @@ func (b sweepBuilder) groupSections() (sections []groupSection) {
 	return sections
 }
 
+// addLosses adds a warning and a list of the runs that passed despite a loss to d, if there are any. They would
+// appear in no other list.
+func (b sweepBuilder) addLosses(d *sweepDocument) {
+	lossy := report.SweepGroup{
+		Name: string(report.Unknown), // for the color of a warning
+		Meaning: "After recovery, no node showed some acknowledged writes. These runs passed " +
+			"because the store's claim or a flag allows that.",
+	}
+	for _, r := range b.Runs {
+		if r.Passed() && r.Lost != nil {
+			r.Why = r.Lost.String()
+			lossy.Runs = append(lossy.Runs, &r)
+		}
+	}
+	if lossy.Runs == nil {
+		return
+	}
+	list := b.group(lossy, b.limits.Rows)
+	list.Name = "Lost writes"
+	d.Sections = append(d.Sections, groupSection{Title: "Runs that passed with a warning", Groups: []group{list}})
+	d.Notices = append(d.Notices, phrase.Counted(len(lossy.Runs), "run", "runs")+
+		" passed although acknowledged writes were missing afterwards.")
+}
+
 const (
 	initiallyShownRuns = 5 // of a group
 	maxNamedCells      = 6 // in the sentence that says where a group's runs occurred
