@@ -40,7 +40,9 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		first, steps := breakSteps(a, &op, labels[i], width)
 		lines = append(lines, paint(pad(first, left)+x.bar(&op), spec.Violation, color && op.Culprit))
 		lines = append(lines, steps...)
-		if hints := anomaly.Clip(hintsOf(&op), width); hints != "" {
+		hints := phrase.Join(op.Hints, ", ", func(h anomaly.Hint) string { return h.Name + " " + h.Value })
+		hints = anomaly.Clip(printable(hints), width)
+		if hints != "" {
 			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
 	}
@@ -163,10 +165,6 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 func hasOwnLabel(op *anomaly.Op) bool {
 	_, err := strconv.Atoi(op.Process)
 	return err == nil && strings.HasPrefix(op.Label, "T")
-}
-
-func hintsOf(op *anomaly.Op) string {
-	return printable(phrase.Join(op.Hints, ", ", func(h anomaly.Hint) string { return h.Name + " " + h.Value }))
 }
 
 // axis maps the instants of a core to columns. It is to scale, except that distinct

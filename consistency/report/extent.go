@@ -243,10 +243,8 @@ func (w extentWords) precedingFault() string {
 			anomaly.Duration(w.First.Invoke-f.To), fault)
 	}
 	text := fmt.Sprintf("That was %s after this fault began: %s", anomaly.Duration(w.First.End()-f.From), fault)
-	if others := w.ActiveFaults - 1; others > 0 {
-		text += " " + counted(others, "other fault was", "other faults were") + " active too."
-	}
-	return text
+	others := countedIfAny(w.ActiveFaults-1, "other fault was active too.", "other faults were active too.")
+	return phrase.JoinNonEmpty(" ", text, others)
 }
 
 func (w extentWords) afterHealing() string {

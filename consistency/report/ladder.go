@@ -46,12 +46,8 @@ func (t *text) ladder() {
 	}
 }
 
-// strengthened names a level with the oracles that it was checked with.
-func strengthened(oracles []string, level string) string {
-	return claim{level: level, oracles: oracles}.String()
-}
-
-func rungName(r consistency.Rung) string { return strengthened(r.Oracles, r.Level) }
+// rungName names a level with the oracles that it was checked with.
+func rungName(r consistency.Rung) string { return claim{level: r.Level, oracles: r.Oracles}.String() }
 
 // rungWords says what one level answered, and how.
 func rungWords(r consistency.Rung) string {
@@ -76,7 +72,7 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 	var names []string
 	for _, r := range l.Rungs {
 		if slices.Contains(l.Strongest, r.Level) {
-			names = append(names, strengthened(r.Oracles, glossed(r.Level)))
+			names = append(names, claim{level: glossed(r.Level), oracles: r.Oracles}.String())
 		}
 	}
 	separator := ", "

@@ -13,10 +13,6 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// imported reports whether the history came from another tool, whose people
-// know an operation by the index of its completion.
-func (in *Input) imported() bool { return in.Format != "" && in.Format != "native" }
-
 // op names operation i as a drawing does: "line 492", and for an imported one "line 492 (index 491)".
 func (in *Input) op(i int32) string {
 	s := in.place(i)
@@ -46,7 +42,7 @@ func (in *Input) placeOf(x int32) anomaly.Op {
 // index is what the file calls the operation: the index of its completion, or
 // of its call where it has none.
 func (in *Input) index(i int32) (int64, bool) {
-	if !in.imported() {
+	if in.Format == "" || in.Format == "native" { // only the users of other tools know an operation by its index
 		return 0, false
 	}
 	return in.Subject.Index(i)
@@ -101,12 +97,14 @@ func (in *Input) full(i int32, withKey bool) string {
 	return fmt.Sprintf("%s  process %s: %s, %s", in.op(i), in.process(i), in.did(i, withKey), in.when(i))
 }
 
-// withHints is full and, where oracles are in force, a line of every hint that
-// the store returned, also those that no rule uses.
-func (in *Input) withHints(i int32, withKey bool) []string {
-	lines := []string{in.full(i, withKey)}
-	if hints := in.hints(i); hints != "" {
-		lines = append(lines, "    hints "+hints)
+// withHints is full for each of ops and, where oracles are in force, a line of
+// every hint that the store returned, also those that no rule uses.
+func (in *Input) withHints(withKey bool, ops ...int32) (lines []string) {
+	for _, i := range ops {
+		lines = append(lines, in.full(i, withKey))
+		if hints := in.hints(i); hints != "" {
+			lines = append(lines, "    hints "+hints)
+		}
 	}
 	return lines
 }

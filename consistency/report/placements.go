@@ -42,7 +42,9 @@ func (in *Input) PendingWrites(most int) *PendingWrites {
 		return nil
 	}
 	listed := all.Placed[:min(most, len(all.Placed))]
-	words := &PendingWrites{Summary: placementSummary(all), More: len(all.Placed) - len(listed)}
+	summary := fmt.Sprintf("The order that was found places %s, and leaves out %s. Other valid orders may differ.",
+		counted(len(all.Placed), "pending write", "pending writes"), number(all.LeftOut))
+	words := &PendingWrites{Summary: summary, More: len(all.Placed) - len(listed)}
 	for _, p := range listed {
 		words.Placed = append(words.Placed, PlacedWrite{
 			Write:     in.short(p.Op, true),
@@ -51,11 +53,6 @@ func (in *Input) PendingWrites(most int) *PendingWrites {
 		})
 	}
 	return words
-}
-
-func placementSummary(all *consistency.Placements) string {
-	return fmt.Sprintf("The order that was found places %s, and leaves out %s. Other valid orders may differ.",
-		counted(len(all.Placed), "pending write", "pending writes"), number(all.LeftOut))
 }
 
 // positionRange returns the positions that a write can have. They are written as in a history, without separators.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -66,15 +67,14 @@ func (r Reach) String() string {
 
 // ReachOf sums up the events of runs. The events that never happened come last.
 func ReachOf(runs []SweepRun) (list []Reach) {
-	indexOf := map[[3]string]int{}
+	indexOf := map[[3]string]int32{}
 	for _, run := range runs {
 		for _, event := range run.Events {
-			key := [3]string{run.Store, event.Kind, event.Name}
-			if _, listed := indexOf[key]; !listed {
-				indexOf[key] = len(list)
+			index, isNew := algo.Number(indexOf, [3]string{run.Store, event.Kind, event.Name})
+			if isNew {
 				list = append(list, Reach{Store: run.Store, EventCount: EventCount{Kind: event.Kind, Name: event.Name}})
 			}
-			total := &list[indexOf[key]]
+			total := &list[index]
 			total.Count += event.Count
 			total.Runs += min(event.Count, 1)
 			total.Watched++

@@ -71,9 +71,7 @@ func (in *Input) explainPattern(p *spec.Part, withKey bool) (lines []string) {
 	if p.Process != "" {
 		lines = append(lines, "process "+p.Process+" saw results that fit no order:")
 	}
-	for _, x := range p.Proof.Ops {
-		lines = append(lines, in.withHints(x, withKey)...)
-	}
+	lines = append(lines, in.withHints(withKey, p.Proof.Ops...)...)
 	lines = append(lines, strings.Split(p.Proof.Words, "\n")...)
 	for _, s := range p.Proof.Steps {
 		lines = append(lines, fmt.Sprintf("  %s before %s: %s", in.short(s.From, withKey), in.short(s.To, withKey), in.why(s)))
@@ -109,7 +107,7 @@ func (in *Input) why(s spec.Step) string {
 // explainCycle names the operations of the circle and then its edges.
 func (in *Input) explainCycle(p *spec.Part, withKey bool) (lines []string) {
 	for _, e := range p.Proof.Cycle {
-		lines = append(lines, in.withHints(e.From, withKey)...)
+		lines = append(lines, in.withHints(withKey, e.From)...)
 	}
 	lines = append(lines, "each must come before the next, and the last before the first:")
 	lines = append(lines, phrase.Each(p.Proof.Cycle, in.edgeLine)...)
@@ -141,7 +139,8 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 		shown = 3
 	}
 	if e.Op >= 0 {
-		lines = append(append(lines, in.withHints(e.Op, withKey)...), "  "+in.op(e.Op)+" cannot be placed"+in.mainReason(e, withKey))
+		lines = append(lines, in.withHints(withKey, e.Op)...)
+		lines = append(lines, "  "+in.op(e.Op)+" cannot be placed"+in.mainReason(e, withKey))
 		for _, f := range e.Forced[:min(len(e.Forced), shown)] {
 			lines = append(lines, fmt.Sprintf("  %s must follow %s (%s: %s)", in.op(f.To), in.placed(e, []int32{f.From}, withKey), f.Source, f.Why))
 			below := p.Proof != nil && len(p.Proof.Hinted) > 0 // with the core
@@ -168,17 +167,13 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 	lines = append(lines, in.refusals(e, withKey, all)...)
 	switch {
 	case p.Proof != nil && p.Proof.Kind == spec.ProofCore:
-		return append(append(lines, in.core(p)), in.rest(p, withKey)...)
+		lines = append(lines, "these operations alone have no legal order: "+phrase.Join(p.Proof.Ops, ", ", in.op)+
+			" (found by the fast path "+p.Engine+")")
+		return append(lines, in.rest(p, withKey)...)
 	case p.Proof != nil && retold(p):
 		return append(lines, "found by the fast path "+p.Engine+", without a search")
 	}
 	return append(lines, fmt.Sprintf("found by trying all orders (%s)", counted(p.States, "state", "states")))
-}
-
-// core names the operations that are impossible by themselves.
-func (in *Input) core(p *spec.Part) string {
-	return "these operations alone " +
-		"have no legal order: " + phrase.Join(p.Proof.Ops, ", ", in.op) + " (found by the fast path " + p.Engine + ")"
 }
 
 // rest tells of a core what was not told yet: its operations, and where hints
@@ -202,9 +197,7 @@ func (in *Input) rest(p *spec.Part, withKey bool) (lines []string) {
 
 // hinted tells what the hints say of a core.
 func (in *Input) hinted(p *spec.Part, withKey bool) (lines []string) {
-	for _, x := range p.Proof.Ops {
-		lines = append(lines, in.withHints(x, withKey)...)
-	}
+	lines = in.withHints(withKey, p.Proof.Ops...)
 	lines = append(lines, phrase.Each(p.Proof.Hinted[:min(len(p.Proof.Hinted), hintedShown)], in.edgeLine)...)
 	if more := len(p.Proof.Hinted) - hintedShown; more > 0 {
 		lines = append(lines, fmt.Sprintf("  and %s by hints", counted(more, "more edge", "more edges")))

@@ -92,15 +92,10 @@ func timeRange(b consistency.StaleBucket) string {
 
 // short writes a power of ten of nanoseconds in one unit.
 func short(ns int64) string {
-	for _, u := range []struct {
-		ns   int64
-		name string
-	}{{1e9, "s"}, {1e6, "ms"}, {1e3, "µs"}} {
-		if ns >= u.ns {
-			return fmt.Sprintf("%d%s", ns/u.ns, u.name)
-		}
+	if ns >= 1e9 { // a Duration would write minutes
+		return fmt.Sprintf("%ds", ns/1e9)
 	}
-	return fmt.Sprintf("%dns", ns)
+	return time.Duration(ns).String()
 }
 
 // staleGroups lists the keys or nodes with stale reads, the worst first. One
@@ -122,15 +117,11 @@ func (t *text) staleGroups(what string, m *consistency.Staleness, groups []consi
 		}
 		t.line("  %-15s  %-*s  %*s  %s", head, name, groupName(g), share, shareOf(g), worstOf(m, g))
 	}
-	var rest []string
-	if n := stale - len(shown); n > 0 {
-		rest = append(rest, counted(n, "more "+what+" has stale reads", "more "+what+"s have stale reads"))
-	}
-	if n := len(groups) - stale; n > 0 {
-		rest = append(rest, counted(n, what+" has none", what+"s have none"))
-	}
-	if rest != nil {
-		t.line("  %-15s  %s", "", strings.Join(rest, ", "))
+	rest := phrase.JoinNonEmpty(", ",
+		countedIfAny(stale-len(shown), "more "+what+" has stale reads", "more "+what+"s have stale reads"),
+		countedIfAny(len(groups)-stale, what+" has none", what+"s have none"))
+	if rest != "" {
+		t.line("  %-15s  %s", "", rest)
 	}
 }
 
@@ -160,19 +151,10 @@ func about(ns int64) time.Duration {
 
 // unmeasured counts the reads that were not measured, by why.
 func unmeasured(m *consistency.Staleness) string {
-	var words []string
-	for _, c := range []struct {
-		n         int
-		one, many string
-	}{
-		{m.Unwritten, "read of a value nobody wrote", "reads of a value nobody wrote"},
-		{m.Unsettled, "read that may have seen an update of unknown effect", "reads that may have seen an update of unknown effect"},
-		{m.Unnamed, "result that shows no value", "results that show no value"},
-		{m.Unanswered, "pending read", "pending reads"},
-	} {
-		if c.n > 0 {
-			words = append(words, counted(c.n, c.one, c.many))
-		}
-	}
-	return strings.Join(words, ", ")
+	return phrase.JoinNonEmpty(", ",
+		countedIfAny(m.Unwritten, "read of a value nobody wrote", "reads of a value nobody wrote"),
+		countedIfAny(m.Unsettled, "read that may have seen an update of unknown effect",
+			"reads that may have seen an update of unknown effect"),
+		countedIfAny(m.Unnamed, "result that shows no value", "results that show no value"),
+		countedIfAny(m.Unanswered, "pending read", "pending reads"))
 }

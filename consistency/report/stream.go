@@ -102,8 +102,6 @@ func (s *Stream) violationsSentence() string {
 		counted(int(total), "violation", "violations"),
 		counted(s.FailedKeys, "key", "keys"),
 		phrase.Join(names, ", ", withCount))
-	if s.UnknownKeys > 0 {
-		text += " " + counted(s.UnknownKeys, "other key is undecided.", "other keys are undecided.")
-	}
-	return text
+	undecided := countedIfAny(s.UnknownKeys, "other key is undecided.", "other keys are undecided.")
+	return phrase.JoinNonEmpty(" ", text, undecided)
 }

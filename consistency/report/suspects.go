@@ -54,11 +54,9 @@ func (in *Input) suspectNotice() string {
 	if repeat == "" {
 		return text + " If no request can be delayed that long, check with " + flag
 	}
-	return text + " If no request can be delayed that long, see the violation with: " + withoutExpiry(repeat) + " " + flag
+	withoutExpiry := expiryFlag().ReplaceAllString(repeat, "$1")
+	return text + " If no request can be delayed that long, see the violation with: " + withoutExpiry + " " + flag
 }
-
-// withoutExpiry removes --pending-expires from a command.
-func withoutExpiry(command string) string { return expiryFlag().ReplaceAllString(command, "$1") }
 
 // expiryFlag matches --pending-expires and its value in a command. Its group matches quoted text, which is no flag.
 var expiryFlag = lazyregexp.New(`(\\'|'[^']*')| --pending-expires \S+`)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // details says what was read, by which rules it was checked, and how each key fared.
@@ -40,17 +41,12 @@ func (t *text) details() {
 // counts says what became of the operations.
 func (t *text) counts() string {
 	c := t.in.Verdict.Counts
-	var words []string
-	if c.Info > 0 {
-		words = append(words, number(c.Info)+" pending, which may or may not have taken effect")
-	}
-	if c.Fail > 0 {
-		words = append(words, counted(c.Fail, "failed and was dropped", "failed and were dropped"))
-	}
-	if n := t.in.Rules.Observed; n > 0 {
-		words = append(words, counted(n, "refused cas counts as a read", "refused cas count as reads"))
-	}
-	return strings.Join(append(words, counted(c.Constrained, "result checked", "results checked")), "; ")
+	const pending = "pending, which may or may not have taken effect"
+	return phrase.JoinNonEmpty("; ",
+		countedIfAny(c.Info, pending, pending),
+		countedIfAny(c.Fail, "failed and was dropped", "failed and were dropped"),
+		countedIfAny(t.in.Rules.Observed, "refused cas counts as a read", "refused cas count as reads"),
+		counted(c.Constrained, "result checked", "results checked"))
 }
 
 // table writes a line for each part, in columns.

@@ -13,6 +13,14 @@ func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
 	return phrase.Counted(n, one, many)
 }
 
+// countedIfAny is counted, or "" if there are none.
+func countedIfAny(n int, one, many string) string {
+	if n == 0 {
+		return ""
+	}
+	return counted(n, one, many)
+}
+
 // printable makes s readable, and escapes what would act on a terminal: recorded text
 // stays text.
 func printable(s string) string { return phrase.Printable(history.Readable(s)) }

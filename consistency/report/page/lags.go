@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
 
@@ -166,7 +167,7 @@ func (b builder) lagSection() (*lagSection, *lagPlots) {
 // plottedNodes are the nodes that the plots show.
 type plottedNodes struct {
 	codes       []int32 // sorted by the nodes' names
-	indexByCode []int   // the inverse of codes; -1 for a node that is not plotted
+	indexByCode []int32 // the inverse of codes; -1 for a node that is not plotted
 	omitted     int     // how many other nodes have measured reads
 }
 
@@ -187,9 +188,7 @@ func (r *run) choosePlottedNodes(s *staleness) (nodes plottedNodes) {
 	nodes.omitted = max(0, len(nodes.codes)-maxLagNodes)
 	nodes.codes = head(nodes.codes, maxLagNodes)
 	algo.Sort32Func(nodes.codes, func(a, b int32) int { return cmp.Compare(r.v.NodeName[a], r.v.NodeName[b]) })
-	for code := range greatestLag {
-		nodes.indexByCode = append(nodes.indexByCode, slices.Index(nodes.codes, int32(code)))
-	}
+	nodes.indexByCode = order.Places(nodes.codes, len(greatestLag))
 	return nodes
 }
 
