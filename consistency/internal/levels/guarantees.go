@@ -55,17 +55,13 @@ func orderGuarantees(chosen guaranteeBits) func(v *history.View, r *order.Rules)
 		}
 		for i, g := range guarantees {
 			if chosen&(1<<i) != 0 {
-				addHardOrder(r, sessionClass(v, g.fromRead, g.toRead))
+				from := func(x int32) bool { return v.Read[x] == g.fromRead }
+				to := func(x int32) bool { return v.Read[x] == g.toRead }
+				addHardOrder(r, sessionPairs(v, from, to, false))
 			}
 		}
 		return nil
 	}
-}
-
-func sessionClass(v *history.View, fromRead, toRead bool) order.Source {
-	from := func(x int32) bool { return v.Read[x] == fromRead }
-	to := func(x int32) bool { return v.Read[x] == toRead }
-	return sessionPairs(v, from, to, false)
 }
 
 func orderPrefix(v *history.View, r *order.Rules) error {

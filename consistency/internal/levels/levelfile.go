@@ -130,11 +130,18 @@ func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 	if when == nil || level == nil {
 		return c, f.At(n, "a class needs both when and level")
 	}
-	if c.when, err = f.condition(when); err != nil {
+	if c.when, err = rule.ReadCondition(&f.File, when, "when", f.fields); err != nil {
 		return c, err
 	}
-	if c.what, err = f.promise(level); err != nil {
+	if !c.when.OnlyA() {
+		return c, f.At(when, "the condition of a class can only use a, not b")
+	}
+	name, err := f.Word(level, "level")
+	if err != nil {
 		return c, err
+	}
+	if c.what, err = LookupEntitlement(name); err != nil {
+		return c, f.At(level, "%v", err)
 	}
 	session := n.Get("session")
 	if session == nil {
@@ -153,27 +160,6 @@ func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 	}
 	c.what.Sessionless = word == "drop"
 	return c, nil
-}
-
-func (f *levelFile) condition(n *strictyaml.Node) (*rule.Rule, error) {
-	r, err := rule.ReadCondition(&f.File, n, "when", f.fields)
-	if err == nil && !r.OnlyA() {
-		return nil, f.At(n, "the condition of a class can only use a, not b")
-	}
-	return r, err
-}
-
-// promise reads the level of a class.
-func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
-	word, err := f.Word(n, "level")
-	if err != nil {
-		return e, err
-	}
-	e, err = LookupEntitlement(word)
-	if err != nil {
-		return e, f.At(n, "%v", err)
-	}
-	return e, nil
 }
 
 // conditionsOn returns the conditions of the classes, bound to v.

@@ -46,7 +46,7 @@ func PlacePendingWrites(s *spec.Subject, v *spec.Verdict, level levels.Level, or
 		return nil
 	}
 	placed := placementsIn(s.View, v.Parts)
-	if len(placed) > 0 {
+	if len(placed) > 0 && len(oracles) > 0 {
 		addLogPositions(placed, s, v.Parts, level, oracles)
 	}
 	return &Placements{Placed: placed, LeftOut: pending - len(placed)}
@@ -115,9 +115,6 @@ type logGap struct {
 
 // addLogPositions sets First and Last in placed, which is the result of placementsIn.
 func addLogPositions(placed []Placement, s *spec.Subject, parts []spec.Part, level levels.Level, oracles []order.Oracle) {
-	if len(oracles) == 0 {
-		return
-	}
 	v := s.View
 	_, hints, err := question.OrderWith(level, v, oracles)
 	log := walk.LogOf(hints)

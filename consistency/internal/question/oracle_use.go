@@ -6,6 +6,7 @@ package question
 // instead. The same goes for hints that were recorded in a form that the oracle cannot read.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -180,10 +181,10 @@ func (u oracleUse) describeUnused(ops []int32) (notice string, unused bool) {
 	if len(u.Hints) > 0 {
 		notice += ": it reads " + strings.Join(u.Hints, ", ")
 	}
-	if near == "" {
-		near = u.sampleHints(ops)
+	if samples := u.hintSamples(ops); near == "" && samples != "" {
+		near = "the history has hints such as " + samples
 	}
-	return notice + "; " + near, true
+	return notice + "; " + cmp.Or(near, "none were recorded"), true
 }
 
 // nearMisses returns a phrase that names the recorded hints whose names resemble those of hints that the oracle
@@ -202,16 +203,8 @@ func (u oracleUse) nearMisses() string {
 	return "the history has " + strings.Join(pairs, ", ")
 }
 
-// sampleHints returns a phrase that lists up to six of the hints that ops have, each with one value. The value
-// lets the user see a wrong type, such as a string in place of a number.
-func (u oracleUse) sampleHints(ops []int32) string {
-	if samples := u.hintSamples(ops); samples != "" {
-		return "the history has hints such as " + samples
-	}
-	return "none were recorded"
-}
-
-// hintSamples is the list in the phrase of sampleHints, or "".
+// hintSamples lists up to six of the hints that ops have, each with one value, or returns "". The value lets the user
+// see a wrong type, such as a string in place of a number.
 func (u oracleUse) hintSamples(ops []int32) string {
 	var samples []string
 	for _, name := range u.view.Hints.Names() {

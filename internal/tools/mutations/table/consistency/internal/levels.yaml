@@ -84,7 +84,7 @@
 
 - rule: A guarantee under one order keeps its own class of session edges.
   file: guarantees.go
-  old: 'v.Read[x] == toRead'
+  old: 'v.Read[x] == g.toRead'
   new: 'true'
   test: TestOrdersEqualTwin
   package: consistency
@@ -135,7 +135,7 @@
 
 - rule: The condition of a class is about one operation.
   file: levelfile.go
-  old: 'err == nil && !r.OnlyA()'
+  old: '!c.when.OnlyA()'
   new: 'false'
   test: TestLoadLevelRefuses
   package: consistency
