@@ -79,7 +79,7 @@ func (l *modelLoader) settleSets(n *strictyaml.Node) error {
 		return nil
 	}
 	keepsSet := func(c *fileCase) bool {
-		return c.next == nil || c.next.makesSet() || c.next.op == opLiteral && c.next.lit == history.Array()
+		return c.next == nil || c.next.makesSet() || c.next.is(history.Array())
 	}
 	returnsSet := func(c fileCase) bool {
 		return c.output.value != nil && (c.output.value.op == opState || c.output.value.makesSet())
@@ -137,7 +137,7 @@ func fileAccess(in fileIn, out *fileOut) spec.Access {
 		return spec.Access{Kind: spec.AccessNothing, Index: -1}
 	case in.op.appends():
 		v, err := c.next.r.eval(history.Absent, &in)
-		if fits, _ := c.fits(history.Absent, &in, out); fits && err == nil {
+		if _, fits, _ := c.result(history.Absent, &in, out); fits && err == nil {
 			return spec.Access{Kind: spec.AccessAdd, Value: v, Index: -1}
 		}
 	}
@@ -166,13 +166,7 @@ func fileMemberList(in fileIn, out *fileOut) iter.Seq[any] {
 	if !ok || out.v != asSet(out.v) {
 		return nil
 	}
-	return func(yield func(any) bool) {
-		for _, v := range elems {
-			if !yield(v) {
-				return
-			}
-		}
-	}
+	return slices.Values(algo.Map(elems, func(v history.Value) any { return v }))
 }
 
 // The outcomes of a call that is about one element.

@@ -56,7 +56,7 @@ func countingSteps(steps []spec.CellStep, in fileIn, out *fileOut) ([]spec.CellS
 	case output != nil && output.readsState():
 		return nil, false
 	default: // the output does not depend on the state, so any state will do to test it
-		if fits, err := c.fits(history.Int(0), &in, out); err != nil || !fits {
+		if _, fits, err := c.result(history.Int(0), &in, out); err != nil || !fits {
 			return nil, false
 		}
 	}

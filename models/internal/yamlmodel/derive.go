@@ -26,7 +26,7 @@ type effect struct {
 
 // changes reports whether the state may be another afterwards.
 func (e effect) changes() bool {
-	return e.next != nil && !(e.pinned && e.next.op == opLiteral && e.next.lit == e.pin)
+	return e.next != nil && !(e.pinned && e.next.is(e.pin))
 }
 
 // fact is a condition that holds, or does not.
@@ -46,10 +46,10 @@ func (in *fileIn) deriveEffects(out *fileOut) (list []effect, total bool) {
 		last := c.when == nil
 		if !last {
 			when := c.when.fold(in)
-			if isFalse(when) {
+			if when.is(history.False) {
 				continue
 			}
-			last = isTrue(when)
+			last = when.is(history.True)
 			own = append(own[:len(own):len(own)], fact{when, true})
 			facts = append(facts, fact{when, false})
 		}
@@ -140,8 +140,8 @@ func (f fact) pins(add func(history.Value)) {
 	}
 }
 
-func isTrue(x *expr) bool  { return x.op == opLiteral && x.lit == history.True }
-func isFalse(x *expr) bool { return x.op == opLiteral && x.lit == history.False }
+// is reports whether x is the literal v.
+func (x *expr) is(v history.Value) bool { return x.op == opLiteral && x.lit == v }
 
 // fold puts the input into x and computes what does not depend on the state.
 // What would fail on a value of the wrong kind may be dropped: a step that
@@ -169,30 +169,22 @@ func (x *expr) fold(in *fileIn) *expr {
 
 // simplified drops operands that change nothing.
 func (x *expr) simplified() *expr {
-	zero := func(e *expr) bool { return e.op == opLiteral && e.lit == history.Int(0) }
 	switch x.op {
 	case opAnd, opOr:
-		neutral := isTrue
-		if x.op == opOr {
-			neutral = isFalse
-		}
+		neutral := history.Bool(x.op == opAnd)
 		for _, s := range [2][2]*expr{{x.l, x.r}, {x.r, x.l}} {
-			if neutral(s[0]) {
+			if s[0].is(neutral) {
 				return s[1]
 			}
 			if s[0].op == opLiteral && s[0].kind == boolKind {
 				return s[0] // false && x, true || x
 			}
 		}
-	case opAdd:
-		if zero(x.l) {
+	case opAdd, opSubtract:
+		if x.op == opAdd && x.l.is(history.Int(0)) {
 			return x.r
 		}
-		if zero(x.r) {
-			return x.l
-		}
-	case opSubtract:
-		if zero(x.r) {
+		if x.r.is(history.Int(0)) {
 			return x.l
 		}
 	}
@@ -256,7 +248,7 @@ func (in *fileIn) writes(out *fileOut) (what any, ok bool) {
 		return nil, false
 	}
 	for _, e := range some {
-		if e.next.op != opLiteral || e.next.lit != some[0].next.lit {
+		if !e.next.is(some[0].next.lit) {
 			return nil, false
 		}
 	}

@@ -300,25 +300,23 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 var jsonNumber = lazyregexp.New(`^(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`)
 
 func (c *exprCompiler) literal(e *ast.BasicLit) (*expr, error) {
-	x := &expr{op: opLiteral, kind: numberKind, text: e.Value}
-	var err error
 	switch e.Kind {
 	case token.INT, token.FLOAT:
 		if !jsonNumber().MatchString(e.Value) {
 			return nil, c.errorf(e.Pos(), "%s is not a JSON number, such as 12, 0.5 or 1e9", e.Value)
 		}
-		if x.lit, err = history.Number(e.Value); err != nil {
+		number, err := history.Number(e.Value)
+		if err != nil {
 			return nil, c.errorf(e.Pos(), "%v", err)
 		}
-		return x, nil
+		return literalOf(number, e.Value), nil
 	case token.STRING:
 		if strings.HasPrefix(e.Value, `"`) {
 			s, err := strconv.Unquote(e.Value)
 			if err != nil {
 				return nil, c.errorf(e.Pos(), "%s is not a double-quoted string", e.Value)
 			}
-			x.lit, x.kind = history.String(s), textKind
-			return x, nil
+			return literalOf(history.String(s), e.Value), nil
 		}
 	case token.IMAG:
 		return nil, c.errorf(e.Pos(), "%s is not a JSON number", e.Value)

@@ -270,13 +270,8 @@ func (in *fileIn) step(s history.Value, out *fileOut) (next, result history.Valu
 	return s, history.Absent, false
 }
 
-// fits reports whether the case answers *out in state s.
-func (c *fileCase) fits(s history.Value, in *fileIn, out *fileOut) (bool, error) {
-	_, fits, err := c.result(s, in, out)
-	return fits, err
-}
-
-// result is fits, and also returns the value of the output, or Absent if it did not evaluate one.
+// result returns the value of the output, or Absent if it did not evaluate one, and whether the case answers *out in
+// state s.
 func (c *fileCase) result(s history.Value, in *fileIn, out *fileOut) (history.Value, bool, error) {
 	switch {
 	case out == nil || out.any || c.output.any:

@@ -117,4 +117,4 @@ func addStated(result *history.Effect, cases []effect) {
 }
 
 // assignsNull reports whether a case that changes the state leaves null, which stands for an absent object.
-func assignsNull(e effect) bool { return e.next.op == opLiteral && e.next.lit == history.Null }
+func assignsNull(e effect) bool { return e.next.is(history.Null) }

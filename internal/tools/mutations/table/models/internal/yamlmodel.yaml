@@ -66,13 +66,13 @@
 
 - rule: What changes the one state that it needs is no read.
   file: derive.go
-  old: 'e.next.op == opLiteral && e.next.lit == e.pin)'
+  old: 'e.next.is(e.pin))'
   new: 'e.next.op == opLiteral)'
   test: TestDerivedKnowledgeHolds
 
 - rule: A cas from a value to itself is a read, in a file too.
   file: derive.go
-  old: 'return e.next != nil && !(e.pinned && e.next.op == opLiteral && e.next.lit == e.pin)'
+  old: 'return e.next != nil && !(e.pinned && e.next.is(e.pin))'
   new: 'return e.next != nil'
   test: TestDerivedFromText
 
@@ -96,7 +96,7 @@
 
 - rule: Cases that leave different states write none.
   file: derive.go
-  old: 'if e.next.op != opLiteral || e.next.lit != some[0].next.lit {'
+  old: 'if !e.next.is(some[0].next.lit) {'
   new: 'if e.next.op != opLiteral {'
   test: TestDerivedKnowledgeHolds
 
@@ -114,8 +114,8 @@
 
 - rule: Adding 0 is a read, in a file too.
   file: derive.go
-  old: 'e.lit == history.Int(0) }'
-  new: 'false }'
+  old: 'case opAdd, opSubtract:'
+  new: 'case opLiteral:'
   test: TestDerivedFromText
 
 - rule: A sum of what is no number stops the check.
@@ -152,8 +152,8 @@
 
 - rule: Without else an operation is impossible where its condition fails.
   file: model.go
-  old: "\treturn s, history.Absent, false\n}\n\n// fits"
-  new: "\treturn s, history.Absent, true\n}\n\n// fits"
+  old: "\treturn s, history.Absent, false\n}\n\n// result"
+  new: "\treturn s, history.Absent, true\n}\n\n// result"
   test: TestModelFileStories
   package: models
 
