@@ -28,10 +28,7 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 	}
 	// The decoded operations are stored in rows that are grouped by key, and e.row has the row of each.
 	if e.row != nil {
-		t.rows = make([]int32, v.N)
-		for op, i := range t.index {
-			t.rows[op] = e.row[i]
-		}
+		t.rows = algo.Map(t.index, func(i int32) int32 { return e.row[i] })
 	}
 	switch m := e.model; {
 	case m.keyed != nil:

@@ -183,7 +183,7 @@ func perKey[In, Out any](a Analysis, ops []decode.Operation[In, Out], judge func
 			if judge(part); part.err != nil {
 				return nil, part.err
 			}
-			sortByFirstOp(part.found)
+			algo.SortStableFunc(part.found, func(x, y Finding) int { return cmp.Compare(x.Ops[0], y.Ops[0]) })
 			r.add(part.part, part.found)
 		}
 		r.Counts = spec.Counts{Keys: len(r.Parts)}
@@ -193,11 +193,6 @@ func perKey[In, Out any](a Analysis, ops []decode.Operation[In, Out], judge func
 		return r, nil
 	}
 	return a
-}
-
-// sortByFirstOp puts findings in the order of the history.
-func sortByFirstOp(found []Finding) {
-	algo.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(a.Ops[0], b.Ops[0]) })
 }
 
 // objects splits a history by key.

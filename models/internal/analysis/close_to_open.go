@@ -252,13 +252,9 @@ func (f *sharedFile) judgeRead(image *fileImage, read int) (checked bool) {
 // reportRead reports a read that contradicts some changes, of which the first is the latest.
 func (f *sharedFile) reportRead(name string, read int, problem string, changes ...int) {
 	b := f.b
-	var ops []int32
+	var ops []int
 	for _, i := range append(changes, read) {
-		for _, op := range []int{f.sessionOf[i].open, i, f.sessionOf[i].close} {
-			if op != noIndex {
-				ops = append(ops, int32(op))
-			}
-		}
+		ops = algo.AppendNew(ops, f.sessionOf[i].open, i, f.sessionOf[i].close)
 	}
 	writer := f.sessionOf[changes[0]]
 	reader := f.sessionOf[read]
@@ -267,6 +263,6 @@ func (f *sharedFile) reportRead(name string, read int, problem string, changes .
 		reason = fmt.Sprintf("%s had closed the file before %s opened it",
 			decode.NodeOf(b.h, changes[0]), decode.NodeOf(b.h, read))
 	}
-	b.report(true, name, algo.Map(algo.SortedSet(ops), func(op int32) int { return int(op) }),
+	b.report(true, name, algo.Sorted(algo.Minus(ops, []int{noIndex})),
 		"%s %s after %s, and %s", b.when.where(read), problem, b.when.where(changes[0]), reason)
 }

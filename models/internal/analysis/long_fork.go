@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -43,9 +42,8 @@ type snapshot struct {
 }
 
 func judgeLongFork(b *object[history.Literal, history.Literal], txns TxnSteps) {
-	groups := map[string][]snapshot{}
+	var snapshots []snapshot
 	twice := history.Absent
-	var names []string                         // of groups, in the order of their first reads
 	value := map[history.Value]history.Value{} // Absent for a key with several
 	for _, i := range b.ops {
 		if !b.known(i) {
@@ -53,23 +51,19 @@ func judgeLongFork(b *object[history.Literal, history.Literal], txns TxnSteps) {
 		}
 		s, again := readSnapshot(i, txns.Parse(nil, b.Ops[i].Out, true), value)
 		twice = cmp.Or(twice, again)
-		if len(s.keys) < 2 {
-			continue
+		if len(s.keys) >= 2 {
+			snapshots = append(snapshots, s)
 		}
-		group := history.Array(s.keys...).Text()
-		if groups[group] == nil {
-			names = append(names, group)
-		}
-		groups[group] = append(groups[group], s)
 	}
-	if !slices.ContainsFunc(names, func(name string) bool { return len(groups[name]) > 1 }) {
+	groups := algo.GroupBy(snapshots, func(s snapshot) string { return history.Array(s.keys...).Text() })
+	if len(groups) == len(snapshots) {
 		b.settle(spec.Vacuous, "no two completed transactions read the same two or more keys")
 	}
 	if twice != history.Absent {
 		b.settle(spec.Unknown, "key "+twice.Label()+" has two values, but this analysis needs keys that are written once")
 	}
-	for _, name := range names {
-		forks(b, groups[name], value)
+	for _, group := range groups {
+		forks(b, group, value)
 	}
 }
 

@@ -142,19 +142,12 @@ func judgeSetFull(b *object[decode.ElementIn, taken], s setHistory) {
 // invoked after the last that saw it missed it.
 func (s setHistory) element(b *object[decode.ElementIn, taken], v history.Value) (stays bool) {
 	b.when.budget.Check()
-	saw := map[int]bool{}
+	saw := algo.Set(s.seen.by[v])
 	var shown firstReturns // the operations that were the first to show that v is there
-	show := func(i int) {
+	for _, i := range slices.Concat(s.added.by[v], s.seen.by[v]) {
 		if b.Ops[i].Outcome == history.OK {
 			shown = shown.with(b.when, i, i)
 		}
-	}
-	for _, i := range s.added.by[v] {
-		show(i)
-	}
-	for _, i := range s.seen.by[v] {
-		saw[i] = true
-		show(i)
 	}
 	present, absent := -1, -1 // the last reads that saw and missed it
 	for k := len(s.reads) - 1; k >= 0 && (absent < 0 || present < 0 && len(saw) > 0); k-- {

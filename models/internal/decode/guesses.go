@@ -245,19 +245,15 @@ func (b *Binder) addStatusAlternative(g *reading.Guess, t *tally) {
 	default:
 		return
 	}
+	chosenText := "is the answer no"
+	if t.o.completion == CompletionMayEcho {
+		chosenText = "is a value that the store computed"
+	}
 	r := t.results[0]
 	g.Alternatives = append(g.Alternatives, b.alternative(t, r,
-		"*="+reading.Value, "is "+t.o.resultInWords(), statements, "is only a status"))
+		"*="+reading.Value, chosenText, statements, "is only a status"))
 	// Two updates that both return the first value of a counter are a lost update rather than a status.
 	if isConstant && r.calls > 1 && between(200, 299)(r.value) {
 		g.Misread = fmt.Sprintf("Every %s returned %s, so that result is probably misread.", t.f, Brief(r.value))
 	}
-}
-
-// resultInWords says what the model takes the result of o for.
-func (o *Decoder) resultInWords() string {
-	if o.completion == CompletionMayEcho {
-		return "a value that the store computed"
-	}
-	return "the answer no"
 }

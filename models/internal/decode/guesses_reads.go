@@ -227,10 +227,6 @@ func (b *Binder) appendedTextTest() func(history.Value) bool {
 // on the key had that value as its input, or one was a delete. Any other read of it shows nothing unusual.
 func (b *Binder) mayBeUnwritten(t *tally, r result) bool {
 	h := b.recorded
-	deletes := map[string]bool{}
-	for _, f := range h.OperationNames() {
-		deletes[f] = strings.HasSuffix(b.Canonical(f), "delete")
-	}
 	wasWritten := map[string]bool{}
 	wasDeleted := map[string]bool{}
 	for i := range h.Len() {
@@ -241,7 +237,7 @@ func (b *Binder) mayBeUnwritten(t *tally, r result) bool {
 		if h.In(i) == r.value {
 			wasWritten[key] = true
 		}
-		if deletes[h.F(i)] {
+		if strings.HasSuffix(b.Canonical(h.F(i)), "delete") {
 			wasDeleted[key] = true
 		}
 	}

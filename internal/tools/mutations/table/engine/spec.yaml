@@ -60,8 +60,8 @@
 
 - rule: Operations that are grouped by key are looked up by their row.
   file: machine.go
-  old: 't.rows[op] = e.row[i]'
-  new: 't.rows[op] = i'
+  old: '{ return e.row[i] })'
+  new: '{ return i })'
   test: TestCulpritAmongKeys
   package: consistency
 
