@@ -83,11 +83,7 @@ func sameLine(a, b Line) bool {
 // words yields the elements, front first, as people write them.
 func (l Line) words() iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for _, v := range l.at.All() {
-			if !yield(v.Label()) {
-				return
-			}
-		}
+		tree(l.at).walk(func(_ history.Value, elem any) bool { return yield(elem.(history.Value).Label()) })
 	}
 }
 

@@ -20,7 +20,7 @@ type EtcdIn struct {
 	Lease      history.Value // of lease-grant and lease-revoke
 }
 
-// EtcdOp is one operation of a request: EtcdRange, EtcdPut or EtcdDelete.
+// EtcdOp is one operation of a request: a "range", a "put" or a "delete".
 type EtcdOp struct {
 	F               string
 	Key, End, Value history.Value
@@ -38,18 +38,8 @@ type EtcdCompare struct {
 	Value      history.Value
 }
 
-// EtcdPut stores a value under a key, bound to a lease unless that is Absent or 0.
-func EtcdPut(key string, value, lease history.Value) EtcdOp {
-	return EtcdOp{F: "put", Key: history.String(key), Value: value, Lease: unlessZero(lease)}
-}
-
 // EtcdDo is a request that does one thing.
 func EtcdDo(op EtcdOp) EtcdIn { return EtcdIn{F: op.F, Then: ListOf(op)} }
-
-// EtcdTxn does then where every comparison holds, and otherwise does other.
-func EtcdTxn(compare []EtcdCompare, then, other []EtcdOp) EtcdIn {
-	return EtcdIn{F: "txn", Compare: ListOf(compare...), Then: ListOf(then...), Else: ListOf(other...)}
-}
 
 // EtcdKey is what etcd holds under a key.
 type EtcdKey struct {
@@ -94,7 +84,7 @@ func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 }
 
 func describeEtcd(s EtcdState) string {
-	return fmt.Sprintf("revision %d %s", s.Revision, listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}"))
+	return fmt.Sprintf("revision %d %s", s.Revision, describePairs(s.Keys))
 }
 
 // String writes a key's value with its numbers.

@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/models/internal/decode"
 )
 
@@ -77,10 +78,7 @@ func generationText(in generationIn, fenced *bool) string {
 // if the inputs mention the client and not the node, or if no node was recorded. It adds a notice if a fence names
 // a node without commits, which is probably misspelled.
 func nameCommitters(s decodedHistory[generationIn, bool]) {
-	named := map[history.Value]bool{}
-	for i := range s.Ops {
-		named[s.Ops[i].In.node] = true
-	}
+	named := algo.SetOf(s.Ops, func(op history.Op[generationIn, bool]) history.Value { return op.In.node })
 	hasCommit := map[history.Value]bool{everyNode: true}
 	for i := range s.Ops {
 		in := &s.Ops[i].In

@@ -108,15 +108,6 @@ func (l list) push(v any, hash uint64) list {
 	return list{unique.Make(up)}
 }
 
-// elems returns the elements in order.
-func (l list) elems() []any {
-	s := make([]any, l.cell().n)
-	for c := l.cell(); c.n > 0; c = c.rest.cell() {
-		s[c.n-1] = c.last
-	}
-	return s
-}
-
 // prefix returns the list of the first n elements.
 func (l list) prefix(n int) list {
 	for c := l.cell(); c.n > n; c = l.cell() {

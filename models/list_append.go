@@ -41,7 +41,7 @@ func (l lists) describe(s listsByKey) string {
 		elems, _ := m.Value.Elems()
 		s = s.put(m.Key, ListOf(elems...))
 	}
-	return listed("{", s.Len(), pairLabels(s), ", ", "}")
+	return describePairs(s)
 }
 
 func listStepText(s *spec.CellStep, answered bool) string {

@@ -119,7 +119,7 @@ func logAccess(in LogIn, out *LogOut) spec.Access {
 		at.Kind = spec.AccessOther
 	case in.F == "trim" || out == nil:
 	case in.F == "read":
-		at.Kind, at.List = spec.AccessList, list(out.List).elems()
+		at.Kind, at.List = spec.AccessList, List[any](out.List).Slice()
 	case in.F == "get" && in.Index < 0:
 		at.Kind = spec.AccessOther
 	case in.F == "get" && out.Value == history.Null:

@@ -26,20 +26,12 @@ func MisnumberedLog(h *history.Raw, rejected func(key string) bool) (advice erro
 	if err != nil {
 		return nil // the history was checked against a custom model that is also called log
 	}
-	var keys []string // in the order of their first operations
-	opsOf := map[string][]int{}
-	for i := range typed {
-		key := typed[i].Key
-		if opsOf[key] == nil {
-			keys = append(keys, key)
-		}
-		opsOf[key] = append(opsOf[key], i)
-	}
-	for _, key := range keys {
-		if !rejected(key) {
+	indexes := algo.Map(algo.Identity(len(typed)), func(i int32) int { return int(i) })
+	for _, ops := range algo.GroupBy(indexes, func(i int) string { return typed[i].Key }) {
+		if !rejected(typed[ops[0]].Key) {
 			continue
 		}
-		l := recordedLog{h: h, typed: typed, ops: opsOf[key]}
+		l := recordedLog{h: h, typed: typed, ops: ops}
 		gap := l.firstGap()
 		if gap == nil || !l.isStream() {
 			return nil

@@ -81,7 +81,7 @@ func (t txns) describe(s Map) string {
 	for _, m := range unnamed(t.initial, s) {
 		s = s.put(m.Key, m.Value)
 	}
-	return listed("{", s.Len(), pairLabels(s), ", ", "}")
+	return describePairs(s)
 }
 
 // unnamed returns the members whose name means no key of m.

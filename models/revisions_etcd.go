@@ -16,6 +16,7 @@ package models
 // function confirms every order.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -54,10 +55,7 @@ var etcdFields = map[string]spec.Field{
 // etcdCases returns the cases of a request, or nil if it cannot be described. A request that is no transaction has its
 // one operation in in.Then.
 func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
-	result := history.Absent
-	if out != nil {
-		result = *out
-	}
+	result := *cmp.Or(out, &history.Absent)
 	revision, known := result.Get("revision").Int64()
 	switch lease := (leaseKey{in.Lease}); {
 	case !isWellFormedEtcd(in):

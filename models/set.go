@@ -104,11 +104,7 @@ func setList(in SetIn, out *SetOut) iter.Seq[any] {
 		return nil
 	}
 	return func(yield func(any) bool) {
-		for v := range out.Elems.All() {
-			if !yield(v) {
-				return
-			}
-		}
+		tree(out.Elems).walk(func(elem history.Value, _ any) bool { return yield(elem) })
 	}
 }
 

@@ -282,7 +282,7 @@ func TestForeignInputPanics(t *testing.T) {
 		"versioned-kv":      func() { VersionedKV(history.Absent).Step(Versioned{}, VersionedIn{}, nil) },
 		"s2":                func() { S2(S2Stream{}).Step(S2Stream{}, S2In{}, nil) },
 		"etcd":              func() { Etcd(1).Step(EtcdState{}, EtcdIn{}, nil) },
-		"etcd operation":    func() { Etcd(1).Step(EtcdState{}, EtcdTxn(nil, []EtcdOp{{}}, nil), nil) },
+		"etcd operation":    func() { Etcd(1).Step(EtcdState{}, EtcdIn{F: "txn", Then: ListOf(EtcdOp{})}, nil) },
 	} {
 		func() {
 			defer func() {
@@ -331,7 +331,8 @@ func TestTypedUse(t *testing.T) {
 		typedOp(0, VersionedIn{F: "get"}, Versioned{Value: x, Version: one}, 4, 5))
 	check(t, VersionedKV(none), typedOp(0, PutVersion(x, one), Versioned{Answer: noKey}, 0, 1))
 	created := EtcdCompare{Key: x, Target: "create_revision", Op: "=", Value: history.Int(0)}
-	check(t, Etcd(1), typedOp(0, EtcdTxn([]EtcdCompare{created}, []EtcdOp{EtcdPut("x", one, none)}, nil), value(t, `{"succeeded":true,"revision":2}`), 0, 1),
+	create := EtcdIn{F: "txn", Compare: ListOf(created), Then: ListOf(EtcdOp{F: "put", Key: x, Value: one})}
+	check(t, Etcd(1), typedOp(0, create, value(t, `{"succeeded":true,"revision":2}`), 0, 1),
 		typedOp(0, EtcdIn{F: EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}.F, Then: ListOf(EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}), Revision: 2}, value(t, `{"count":1,"revision":2}`), 2, 3), typedOp(0, EtcdDo(EtcdOp{F: "delete", Key: history.String("x")}), value(t, `{"revision":3}`), 4, 5),
 		typedOp(0, EtcdIn{F: "lease-grant", Lease: one}, value(t, `{"revision":3}`), 6, 7), typedOp(0, EtcdIn{F: "lease-revoke", Lease: one}, value(t, `{"revision":3}`), 8, 9),
 		typedOp(0, EtcdIn{F: "compact", Revision: 2}, value(t, `{}`), 10, 11), typedOp(0, EtcdIn{F: "defragment"}, value(t, `{}`), 12, 13))

@@ -99,7 +99,9 @@ func versionedOut(r recordedOp) (models.Versioned, bool) {
 }
 
 func etcdIn(r recordedOp) models.EtcdIn {
-	put := func(v value) models.EtcdOp { return models.EtcdPut(str(v.Get("key")), v.Get("value"), history.Absent) }
+	put := func(v value) models.EtcdOp {
+		return models.EtcdOp{F: "put", Key: history.String(str(v.Get("key"))), Value: v.Get("value")}
+	}
 	switch r.f {
 	case "put":
 		return models.EtcdDo(put(r.in))
@@ -110,7 +112,7 @@ func etcdIn(r recordedOp) models.EtcdIn {
 	}
 	c := elems(r.in.Get("compare"))[0]
 	compare := models.EtcdCompare{Key: c.Get("key"), Target: "mod_revision", Op: "=", Value: c.Get("mod_revision")}
-	return models.EtcdTxn([]models.EtcdCompare{compare}, []models.EtcdOp{put(elems(r.in.Get("then"))[0])}, nil)
+	return models.EtcdIn{F: "txn", Compare: models.ListOf(compare), Then: models.ListOf(put(elems(r.in.Get("then"))[0]))}
 }
 
 func s2In(r recordedOp) models.S2In {
