@@ -109,7 +109,8 @@ func avoided(can *spec.Capabilities, x int32) (avoid int32, known bool) {
 // it, those put back before it included, and in which its value is not there.
 // The first gap is best for whatever must come after it.
 func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
-	w := newGaps(line, c, key, write, initial)
+	w := newGaps(line, key, write, initial)
+	w.bounds(c, algo.Identity(len(line)))
 	byIn := algo.Identity(len(a.ops))
 	algo.Sort32StableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
 	ops, at := make([]int32, 0, len(a.ops)), make([]int32, 0, len(a.ops))
@@ -159,10 +160,18 @@ type run struct {
 	value int32
 }
 
-func newGaps(line []int32, c *order.Clock, key, write []int32, initial func(key int32) int32) *gaps {
+// newGaps finds out what the keys hold along the line.
+func newGaps(line, key, write []int32, initial func(key int32) int32) *gaps {
 	w := &gaps{line: line, runs: map[int32][]run{}, initial: initial}
-	w.bounds(c, algo.Identity(len(line)))
-	w.hold(key, write)
+	for p, y := range line {
+		k := key[y]
+		if w.runs[k] == nil {
+			w.runs[k] = []run{{0, initial(k)}}
+		}
+		if write[y] >= 0 {
+			w.runs[k] = append(w.runs[k], run{p + 1, write[y]})
+		}
+	}
 	return w
 }
 
@@ -181,19 +190,6 @@ func (w *gaps) bounds(c *order.Clock, places []int32) {
 	for k, p := range slices.Backward(byIn) {
 		w.ins[k] = c.In[line[p]]
 		w.beforeIns[k] = min(w.beforeIns[k+1], int(p))
-	}
-}
-
-// hold finds out what the keys hold along the line.
-func (w *gaps) hold(key, write []int32) {
-	for p, y := range w.line {
-		k := key[y]
-		if w.runs[k] == nil {
-			w.runs[k] = []run{{0, w.initial(k)}}
-		}
-		if write[y] >= 0 {
-			w.runs[k] = append(w.runs[k], run{p + 1, write[y]})
-		}
 	}
 }
 

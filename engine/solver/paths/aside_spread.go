@@ -46,8 +46,7 @@ func (a *aside) spreadOn(
 	line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32,
 ) (whole, next []int32, placed int) {
 	s := newSpread(a, line, h)
-	w := &gaps{line: line, runs: map[int32][]run{}, initial: initial}
-	w.hold(key, write)
+	w := newGaps(line, key, write, initial)
 	ops, at := make([]int32, 0, len(a.ops)), make([]int32, 0, len(a.ops))
 	now := map[int]int32{} // by gap: what a write has left there
 	for done, i := range s.inOrder() {

@@ -124,7 +124,6 @@ func (b *bag) choose(items, empties []int32, keep func(peek int32) bool) *bag {
 		c.in, c.out = append(c.in, b.in[op]), append(c.out, b.out[op])
 		return int32(len(c.ops) - 1)
 	}
-	spares := 0
 	for _, i := range items {
 		for _, op := range b.peeksOf(i) {
 			if keep == nil || keep(op) {
@@ -140,16 +139,10 @@ func (b *bag) choose(items, empties []int32, keep func(peek int32) bool) *bag {
 			c.rank = append(c.rank, b.rank[i])
 		}
 		c.loose = append(c.loose, b.loose[i])
-		if b.loose[i] {
-			spares++
-		}
 	}
-	for _, op := range empties {
-		c.empties = append(c.empties, take(op))
-	}
-	for _, op := range b.spares[:min(spares, len(b.spares))] {
-		c.spares = append(c.spares, take(op))
-	}
+	c.empties = algo.Map(empties, take)
+	spares := algo.Count(c.loose, func(loose bool) bool { return loose })
+	c.spares = algo.Map(b.spares[:min(spares, len(b.spares))], take)
 	return c
 }
 

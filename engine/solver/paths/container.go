@@ -141,11 +141,9 @@ func (b *bag) fill(line []int32) []int32 {
 	if line = slices.Clone(line); b.discipline == spec.FIFO {
 		b.linger(line)
 	}
-	last := len(line)
-	for last > 0 && line[last-1] < 0 {
-		last--
+	for len(line) > 0 && line[len(line)-1] < 0 {
+		line = line[:len(line)-1]
 	}
-	line = line[:last]
 	if !slices.ContainsFunc(line, func(x int32) bool { return x < 0 }) {
 		return line
 	}

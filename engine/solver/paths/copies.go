@@ -71,15 +71,11 @@ func (c *container) decide(p *Problem) Answer {
 	// Each try decides the whole history, so a long history gets fewer: 20, plus maxLoosening divided by its length.
 	// That constant limits how many operations the package looks at in all when it decides a container repeatedly.
 	for range min(triesPerElement*(k.count+4), 20+maxLoosening/len(k.renamed.Kind)) {
-		switch a = c.decideUnique(&unique); a.Kind {
-		case spec.Consistent:
-			// The witness is checked with the recorded elements, on a plain container and on the model.
-			return accept(a.Witness)
-		case spec.Violation:
-			if a, done := k.rematch(a.Core); done {
-				return a
-			}
-		default:
+		if a = c.decideUnique(&unique); a.Kind != spec.Violation {
+			// A witness is checked with the recorded elements, on a plain container and on the model.
+			return a
+		}
+		if a, done := k.rematch(a.Core); done {
 			return a
 		}
 	}

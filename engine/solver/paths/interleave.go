@@ -59,11 +59,8 @@ func (p *Problem) effectTimes(linearization []int32) []int64 {
 		if !v.Info[x] {
 			due = min(due, v.Ret[x])
 		}
-		slack := times[i] < due
-		times[i] *= 2
-		if slack {
-			times[i]++
-		}
+		hasSlack := times[i] < due
+		times[i] = 2*times[i] + int64(algo.OneIf(hasSlack))
 	}
 	return times
 }

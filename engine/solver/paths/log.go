@@ -30,7 +30,7 @@ func decideLog(p *Problem) Answer {
 		l.fillAll()
 	}
 	if l.bad != nil {
-		return l.violation()
+		return *l.bad
 	}
 	return accept(l.line())
 }
@@ -77,15 +77,9 @@ func newEntries(p *Problem) entries {
 	return entries{info: p.Rules.View.Info, add: filled(n, -1), witness: filled(n, -1), position: slices.Repeat([]int64{-1}, n)}
 }
 
-// violation is what refute noted.
-func (l *entries) violation() Answer {
-	l.bad.Core = algo.SortedSet(l.bad.Core)
-	return *l.bad
-}
-
 func (l *entries) refute(words string, ops ...int32) {
 	if l.bad == nil {
-		l.bad = &Answer{Kind: spec.Violation, Core: ops, Words: words}
+		l.bad = &Answer{Kind: spec.Violation, Core: algo.SortedSet(ops), Words: words}
 	}
 }
 
@@ -243,8 +237,7 @@ func (l *logged) fillAll() {
 // waiting are the appends that nobody saw.
 type waiting struct {
 	logged      *logged
-	byIn, byOut []int32 // those with an answer
-	in, out     int
+	byIn, byOut []int32   // those with an answer
 	placed      []bool    // by operation
 	open        algo.Heap // by out
 	lost        []int32   // those without an answer, by in
@@ -259,8 +252,8 @@ func (l *logged) waiting() *waiting {
 
 // first is the one with an answer that must be over first; -1: none is left.
 func (w *waiting) first() int32 {
-	for ; w.out < len(w.byOut); w.out++ {
-		if x := w.byOut[w.out]; !w.placed[x] {
+	for ; len(w.byOut) > 0; w.byOut = w.byOut[1:] {
+		if x := w.byOut[0]; !w.placed[x] {
 			return x
 		}
 	}
@@ -270,8 +263,8 @@ func (w *waiting) first() int32 {
 // next takes the append to place where nothing may be left behind that is over
 // at slot; -1: there is none.
 func (w *waiting) next(slot int32) int32 {
-	for ; w.in < len(w.byIn) && w.logged.slots.in[w.byIn[w.in]] <= slot; w.in++ {
-		x := w.byIn[w.in]
+	for ; len(w.byIn) > 0 && w.logged.slots.in[w.byIn[0]] <= slot; w.byIn = w.byIn[1:] {
+		x := w.byIn[0]
 		w.open.Push(int64(w.logged.slots.out[x]), x)
 	}
 	if len(w.open) > 0 {

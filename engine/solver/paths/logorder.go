@@ -44,7 +44,7 @@ func decideOrderedLog(p *Problem) Answer {
 		l.own()
 	}
 	if l.bad != nil {
-		return l.violation()
+		return *l.bad
 	}
 	var ok bool
 	own, grows := l.bounds()
@@ -55,7 +55,7 @@ func decideOrderedLog(p *Problem) Answer {
 		l.fill()
 	}
 	if l.bad != nil {
-		return l.violation()
+		return *l.bad
 	}
 	return accept(l.line())
 }

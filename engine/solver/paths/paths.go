@@ -55,6 +55,11 @@ type Answer struct {
 	Reason  string // Unknown: why
 }
 
+// accept returns a pass with a witness, which the caller must check.
+func accept(linearization []int32) Answer {
+	return Answer{Kind: spec.Consistent, Witness: linearization}
+}
+
 // Common reasons why a path does not apply.
 const (
 	reasonKeys  = "there are several keys"

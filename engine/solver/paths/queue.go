@@ -115,14 +115,10 @@ func (q *queueOrder) line(turns []int32) (line []int32) {
 		part[k] = int32(c)
 	}
 	byCut := ordered(q.free, q.end)
-	start, at, empty := int32(0), 0, 0
-	inParts := ordered(part, int32(len(cuts)))
+	start, empty := int32(0), 0
+	inParts := algo.GroupIndexes(len(cuts)+1, part)
 	for c := range len(cuts) + 1 {
-		from := at
-		for at < len(inParts) && part[inParts[at]] == int32(c) {
-			at++
-		}
-		line = q.merge(line, turns, inParts[from:at], start)
+		line = q.merge(line, turns, inParts.Of(int32(c)), start)
 		for ; c < len(cuts) && empty < len(byCut) && q.free[byCut[empty]] == cuts[c]; empty++ {
 			line = append(line, q.bag.empties[byCut[empty]])
 		}

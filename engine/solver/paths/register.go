@@ -97,6 +97,20 @@ func (h *hardOrder) precedes(a, b int32) bool {
 	return false
 }
 
+// obeyed reports whether linearization obeys each of the clocks and lists of edges that make up h.
+func (h *hardOrder) obeyed(linearization []int32) bool {
+	for _, c := range h.clocks {
+		if !c.Obeyed(linearization) {
+			return false
+		}
+	}
+	if len(h.edges) == 0 {
+		return true
+	}
+	place := order.Places(linearization, len(h.edges[0].To)) // To has an entry for each operation
+	return !slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return !e.Obeyed(place) })
+}
+
 // register is a history of a register-like object.
 type register struct {
 	readsFrom

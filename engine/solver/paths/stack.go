@@ -85,17 +85,13 @@ func newStacked(f *field) *stacked {
 	for _, i := range f.byLo {
 		s.position[f.span[i].lo], s.position[f.span[i].hi] = 1, 1
 	}
-	at := int32(0)
-	for slot, used := range s.position {
-		if used != 0 {
+	for slot, isEnd := range s.position {
+		s.position[slot] = 2*int32(len(s.ends)) + isEnd
+		if isEnd == 1 {
 			s.ends = append(s.ends, int32(slot))
-			s.position[slot] = at + 1
-			at += 2
-			continue
 		}
-		s.position[slot] = at
 	}
-	start := make([]int32, at+2)
+	start := make([]int32, 2*len(s.ends)+2)
 	s.firstOf = make([]int32, len(s.ends))
 	next := 0
 	for k, slot := range s.ends {
@@ -162,9 +158,8 @@ func (s *stacked) enter(v, first, beyond int) {
 	s.counts.add(int(s.position[s.span[item].lo])+1, int(s.position[s.span[item].hi])-1, -1)
 	base := len(s.seen)
 	for _, p := range s.bag.peeksOf(item) {
-		in, _ := s.peekSpan(p, item)
-		slot := in
-		if at := s.counts.first(int(s.position[in]), 0); at != int(s.position[in]) {
+		slot, _ := s.peekSpan(p, item)
+		if at := s.counts.first(int(s.position[slot]), 0); at != int(s.position[slot]) {
 			slot = s.ends[at/2]
 		}
 		s.seen = append(s.seen, sight{slot, p})
