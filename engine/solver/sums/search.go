@@ -126,9 +126,7 @@ func (p *problem) newSearch(reads []int32) *search {
 	}
 	for x, e := range p.effects {
 		s.isAnchor[x] = s.isAnchor[x] || e.resets
-		if s.isAnchor[x] {
-			s.anchorCount++
-		}
+		s.anchorCount += algo.OneIf(s.isAnchor[x])
 	}
 	turn.AfterScan(&p.budget, p.v.N)
 	s.subsets = newSubsets(p, s.outOfBudget)

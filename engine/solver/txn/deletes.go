@@ -16,6 +16,7 @@ package txn
 // same, so it gets this benefit of the doubt only with Problem.WithMisses.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -186,9 +187,7 @@ func (p Problem) decideWithDeletes(h *History, b *workMeter, wrote ...deletion) 
 		if found := q.decideWithDeletes(other,
 			b, slices.Concat(wrote, deletions[:i])...); found.kind != spec.Violation {
 			// A pass keeps the History of the innermost case, which has all the deletes that found no row.
-			if found.withEmptyDeletes == nil {
-				found.withEmptyDeletes = other
-			}
+			found.withEmptyDeletes = cmp.Or(found.withEmptyDeletes, other)
 			return found
 		}
 	}

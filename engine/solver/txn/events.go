@@ -204,9 +204,7 @@ func (e *eventGraph) linkValues() {
 		c := &e.h.Cells[i]
 		if c.Grows {
 			e.linkVersions(c)
-			continue
-		}
-		if e.h.scans == nil {
+		} else if e.h.scans == nil {
 			e.linkSources(c.Reads)
 		}
 	}
