@@ -7,8 +7,8 @@
 
 - rule: A read misses what follows it by its hints.
   file: lag.go
-  old: '[2]int32{k.source[r], r}'
-  new: '[2]int32{k.source[r], -1}'
+  old: '[2]int32{source, r}'
+  new: '[2]int32{source, -1}'
   test: TestLagsEqualDirectComputation
   package: consistency
 
