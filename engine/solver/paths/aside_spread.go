@@ -125,9 +125,7 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 			}
 		}
 	}
-	for _, c := range h.clocks {
-		s.clocks = append(s.clocks, s.span(c))
-	}
+	s.clocks = algo.Map(h.clocks, s.span)
 	s.free = algo.Filter(a.spare, func(d int32) bool {
 		_, used := s.place[d]
 		return !used

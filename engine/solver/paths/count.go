@@ -246,14 +246,10 @@ func (c *count) line() (line []int32, bad *clash) {
 // the others, and as few reads as it needs; where there are too many adds, words
 // say what is wrong.
 func (c *count) refute(bad *clash) Answer {
-	var adds, reads []int32
-	for _, x := range c.all {
-		if c.changes(x) {
-			adds = append(adds, x)
-		} else if c.uses[x].Kind == spec.CountRead || c.uses[x].Kind == spec.CountAddGet {
-			reads = append(reads, x)
-		}
-	}
+	adds := algo.Filter(c.all, c.changes)
+	reads := algo.Filter(c.all, func(x int32) bool {
+		return !c.changes(x) && (c.uses[x].Kind == spec.CountRead || c.uses[x].Kind == spec.CountAddGet)
+	})
 	a := convicts(algo.SortedSet(slices.DeleteFunc(bad.ops, func(x int32) bool { return x < 0 })), false, bad.words)
 	if len(adds) > maxCore || len(reads) > maxCoreReads {
 		return a

@@ -74,9 +74,7 @@ type vacancies struct {
 func (v *vacancies) add(from, to int64, wasSeen bool) {
 	v.from = append(v.from, from)
 	v.to = append(v.to, to)
-	if wasSeen {
-		v.seen++
-	}
+	v.seen += algo.OneIf(wasSeen)
 }
 
 func vacanciesOfCounter(p *Problem, ends []int64) *vacancies {

@@ -98,16 +98,13 @@ func newMembership(p *Problem) *membership {
 	sorted := algo.Identity(n)
 	order.SortBy(sorted, m.in)
 	m.ops = algo.Group(len(m.start), sorted, func(x int32) int32 {
-		if !m.counts(x) {
+		if m.info[x] && !m.changes(x) { // it was not answered, and would only have seen something
 			return -1
 		}
 		return a.Member[x]
 	})
 	return m
 }
-
-// counts leaves out what was not answered and would only have seen something.
-func (m *membership) counts(x int32) bool { return !m.info[x] || m.changes(x) }
 
 func (m *membership) changes(x int32) bool {
 	return m.kind[x] != spec.MemberIn && m.kind[x] != spec.MemberOut

@@ -1,6 +1,8 @@
 package paths
 
 import (
+	"slices"
+
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
@@ -47,15 +49,10 @@ func (r *register) plainBlocks() *blocks {
 func (b *blocks) writesFirst() {
 	for k := range len(b.from) - 1 {
 		ops := b.members[b.from[k]:b.from[k+1]]
-		if b.register.write[ops[0]] >= 0 {
-			continue
-		}
-		for i, x := range ops {
-			if b.register.write[x] >= 0 {
-				copy(ops[1:i+1], ops[:i])
-				ops[0] = x
-				break
-			}
+		if i := slices.IndexFunc(ops, func(x int32) bool { return b.register.write[x] >= 0 }); i > 0 {
+			write := ops[i]
+			copy(ops[1:i+1], ops[:i])
+			ops[0] = write
 		}
 	}
 }

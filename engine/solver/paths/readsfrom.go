@@ -168,7 +168,7 @@ func (r *readsFrom) accept(linearization []int32, initial func(key int32) int32)
 // withSources returns ops with their sources, and the sources of these, sorted. That makes a counterexample
 // self-contained. A pending write also brings an operation that read from it, or else it might never have
 // happened.
-func (r *readsFrom) withSources(ops []int32) (all []int32) {
+func (r *readsFrom) withSources(ops []int32) []int32 {
 	member := map[int32]bool{}
 	for todo := slices.Clone(ops); len(todo) > 0; {
 		x := todo[len(todo)-1]
@@ -177,11 +177,10 @@ func (r *readsFrom) withSources(ops []int32) (all []int32) {
 			continue
 		}
 		member[x] = true
-		all = append(all, x)
 		todo = append(todo, r.from[x])
 		if r.readerOf != nil {
 			todo = append(todo, r.readerOf[x])
 		}
 	}
-	return algo.SortedSet(all)
+	return algo.SortedKeys(member)
 }

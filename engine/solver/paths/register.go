@@ -21,6 +21,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Register decides register-like objects in which each answer names one write.
@@ -48,7 +49,6 @@ func (p *Problem) hard() (h hardOrder, reason string) {
 	if in, out, ok := p.Intervals(); ok {
 		return hardOrder{clocks: []*order.Clock{{In: in, Out: out}}}, ""
 	}
-	info := p.Rules.View.Info
 	sources, ok := p.sparse()
 	if !ok {
 		return h, "a pending operation precedes others"
@@ -56,19 +56,15 @@ func (p *Problem) hard() (h hardOrder, reason string) {
 	for _, s := range sources {
 		switch r := s.Relation.(type) {
 		case *order.Clock:
-			for i, lost := range info {
-				if lost && r.Out[i] != order.OutNever {
-					return h, "a pending operation precedes others"
-				}
-			}
 			h.clocks = append(h.clocks, r)
 		case *order.Edges:
-			for i, to := range r.To {
-				if info[i] && len(to) > 0 {
-					return h, "a pending operation precedes others"
-				}
-			}
 			h.edges = append(h.edges, r)
+		}
+	}
+	for x, pending := range p.Rules.View.Info {
+		if pending && (slices.ContainsFunc(h.clocks, func(c *order.Clock) bool { return c.Out[x] != order.OutNever }) ||
+			slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return len(e.To[x]) > 0 })) {
+			return h, "a pending operation precedes others"
 		}
 	}
 	return h, ""
@@ -84,25 +80,14 @@ func (h *hardOrder) interval() *order.Clock {
 }
 
 func (h *hardOrder) precedes(a, b int32) bool {
-	for _, c := range h.clocks {
-		if c.Precedes(a, b) {
-			return true
-		}
-	}
-	for _, e := range h.edges {
-		if e.Precedes(a, b) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(h.clocks, func(c *order.Clock) bool { return c.Precedes(a, b) }) ||
+		slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return e.Precedes(a, b) })
 }
 
 // obeyed reports whether linearization obeys each of the clocks and lists of edges that make up h.
 func (h *hardOrder) obeyed(linearization []int32) bool {
-	for _, c := range h.clocks {
-		if !c.Obeyed(linearization) {
-			return false
-		}
+	if !algo.All(h.clocks, func(c *order.Clock) bool { return c.Obeyed(linearization) }) {
+		return false
 	}
 	if len(h.edges) == 0 {
 		return true
@@ -187,11 +172,9 @@ func (r *register) decide() Answer {
 
 // tellAside tells what is put back what the path knows.
 func (r *register) tellAside() {
-	for x := range int32(r.v.N) {
-		if r.v.Info[x] && !r.live[x] && r.write[x] >= 0 && r.demand[x] < 0 {
-			r.aside.spare = append(r.aside.spare, x)
-		}
-	}
+	r.aside.spare = algo.Filter(r.v.Positions(), func(x int32) bool {
+		return r.v.Info[x] && !r.live[x] && r.write[x] >= 0 && r.demand[x] < 0
+	})
 	r.aside.demand, r.aside.rank, r.aside.budget = r.demand, order.Places(r.rank, r.v.N), r.p.Budget
 }
 

@@ -25,6 +25,7 @@ package paths
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -51,6 +52,7 @@ func staleApplies(p *Problem) (ok bool, reason string) {
 // staleWrite is a write with all that read it.
 type staleWrite struct {
 	op            int32 // -1: the initial value
+	depth         int32 // how many writes stand before it in its chain
 	in, due, hold int64
 	source, next  int32 // writes that must stand right before and after it; -1: any may
 	readers       []int32
@@ -136,26 +138,12 @@ func (s *stale) read() (seen map[int32][]int32, reason string) {
 			seen[w] = append(seen[w], x)
 		}
 	}
-	if s.repeats(twice, seen) {
+	// A value that an update wants counts even if the update is pending, since it may have found the value.
+	isWanted := slices.ContainsFunc(s.want, func(value int32) bool { return twice[value] })
+	if isWanted || slices.ContainsFunc(algo.SortedKeys(twice), func(v int32) bool { return seen[v] != nil }) {
 		return nil, "a value that was seen was written twice"
 	}
 	return seen, ""
-}
-
-// repeats reports whether one of these values was seen, or may have been found by
-// an update without an answer.
-func (s *stale) repeats(values map[int32]bool, seen map[int32][]int32) bool {
-	for v := range values {
-		if len(seen[v]) > 0 {
-			return true
-		}
-	}
-	for x, w := range s.want {
-		if s.v.Info[x] && w >= 0 && values[w] {
-			return true
-		}
-	}
-	return false
 }
 
 // link makes the writes: the answered ones, and those without an answer that
@@ -268,6 +256,7 @@ func (s *stale) tighten() (a Answer, bad bool) {
 			line, reached[j] = append(line, j), true
 		}
 		for k := 1; k < len(line); k++ {
+			s.writes[line[k]].depth = int32(k)
 			s.writes[line[k]].in = max(s.writes[line[k]].in, s.writes[line[k-1]].in)
 		}
 		for k := len(line) - 2; k >= 0; k-- {
@@ -288,18 +277,11 @@ func (s *stale) tighten() (a Answer, bad bool) {
 // sort orders the writes by due; what stands in a chain keeps its order.
 func (s *stale) sort() {
 	last := len(s.writes) - 1
-	depth := make([]int32, len(s.writes))
-	for i := range s.writes {
-		if s.writes[i].source < 0 {
-			for j, d := int32(i), int32(0); j >= 0; j, d = s.writes[j].next, d+1 {
-				depth[j] = d
-			}
-		}
-	}
 	by := algo.Identity(last)
 	algo.Sort32Func(by, func(a, b int32) int {
 		x, y := &s.writes[a], &s.writes[b]
-		return cmp.Or(cmp.Compare(x.due, y.due), cmp.Compare(depth[a], depth[b]), cmp.Compare(x.in, y.in), cmp.Compare(x.op, y.op))
+		return cmp.Or(cmp.Compare(x.due, y.due), cmp.Compare(x.depth, y.depth), cmp.Compare(x.in, y.in),
+			cmp.Compare(x.op, y.op))
 	})
 	by = append(by, int32(last))
 	to := order.Places(by, len(by))

@@ -343,8 +343,8 @@
 
 - rule: At a tie, what must return is interleaved first.
   file: interleave.go
-  old: 'slack := times[i] < due'
-  new: 'slack := times[i] <= due'
+  old: 'hasSlack := times[i] < due'
+  new: 'hasSlack := times[i] <= due'
   test: TestInterleaveAtATie
 
 - rule: An entry of a log has one position.
@@ -391,8 +391,8 @@
 
 - rule: An append waits for what must precede it.
   file: log.go
-  old: 'w.logged.slots.in[w.byIn[w.in]] <= slot; w.in++'
-  new: 'true; w.in++'
+  old: 'w.logged.slots.in[w.byIn[0]] <= slot;'
+  new: 'true;'
   test: TestPathsEqualSearch
 
 - rule: An append without an answer fills a position that must be filled.
@@ -899,8 +899,8 @@
 
 - rule: A value that was seen was written once.
   file: stale.go
-  old: 'if s.repeats(twice, seen) {'
-  new: 'if false {'
+  old: 'return nil, "a value that was seen was written twice"'
+  new: 'return seen, ""'
   test: TestStaleEqualsTwin
   args: [-fuzz.n=3000]
 
