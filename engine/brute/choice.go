@@ -88,13 +88,10 @@ func (c *choice) causality() (co *leveldef.Relation, acyclic bool) {
 }
 
 // past lists the writes to x's key that come before x.
-func (c *choice) past(x int32, co *leveldef.Relation) (writes []int32) {
-	for _, w := range c.happened {
-		if c.view.Key[w] == c.view.Key[x] && co.Has(w, x) {
-			writes = append(writes, w)
-		}
-	}
-	return writes
+func (c *choice) past(x int32, co *leveldef.Relation) []int32 {
+	return slices.DeleteFunc(slices.Clone(c.happened), func(w int32) bool {
+		return c.view.Key[w] != c.view.Key[x] || !co.Has(w, x)
+	})
 }
 
 // causal: nothing in the causal past of a read is a later write than what it

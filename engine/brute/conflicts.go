@@ -85,13 +85,9 @@ func (c *conflicting) missesOf(write int32, changes []ondemand.Change, facts pas
 // isAheadOfLaterRead reports whether a read sees a change that was missed by one that had to follow it.
 func (c *conflicting) isAheadOfLaterRead(read int32, step *ondemand.Step, facts past) bool {
 	for later := range int32(c.view.N) {
-		if !c.level.OnConflict(c.view, read, later) {
-			continue
-		}
-		for _, key := range c.service.KeysRead(step) {
-			if slices.Contains(facts, miss(later, key)) {
-				return true
-			}
+		wasMissed := func(key int32) bool { return slices.Contains(facts, miss(later, key)) }
+		if c.level.OnConflict(c.view, read, later) && slices.ContainsFunc(c.service.KeysRead(step), wasMissed) {
+			return true
 		}
 	}
 	return false

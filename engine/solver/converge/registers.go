@@ -207,9 +207,8 @@ func (k *key) describeEnding(
 ) *Violation {
 	v := &Violation{Flaw: Lost, Culprit: culprit.op, Missed: missed, OfElement: r.isElement}
 	chosen := []int32{culprit.op}
-	var others []int32
+	others := algo.Map(bound, func(seen result) int32 { return seen.op })
 	for _, seen := range bound {
-		others = append(others, seen.op)
 		contradicts := !seen.isOther && !culprit.fits(seen.value) || !culprit.isOther && !seen.fits(culprit.value)
 		if contradicts && v.Flaw == Lost {
 			v.Flaw = Diverged

@@ -120,11 +120,8 @@ func (s *Search) movesOf(c *configuration, moves []move) []move {
 
 // poolIsReady reports whether the pool has an operation left whose in is at most deadline.
 func (s *Search) poolIsReady(c *configuration, pool int32, deadline int64) bool {
-	return pool != none && int(c.used[pool]) < len(s.pools[pool]) && s.nextIn(c, pool) <= deadline
-}
-
-func (s *Search) nextIn(c *configuration, pool int32) int64 {
-	return s.problem.In[s.pools[pool][c.used[pool]]]
+	return pool != none && int(c.used[pool]) < len(s.pools[pool]) &&
+		s.problem.In[s.pools[pool][c.used[pool]]] <= deadline
 }
 
 // enqueues appends one enqueue for each element that can be the next head (rule 1). Some operation at the front must

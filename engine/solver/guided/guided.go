@@ -268,10 +268,7 @@ func (s *Search) branch(n int32) {
 // nextCost returns the cost of the next child of n. The first child adds nothing to the cost of n,
 // unless it is a spare. Later ones add departureCost times the logarithm of their rank.
 func (n *node) nextCost() int64 {
-	rank := n.tried
-	if n.onlySpares {
-		rank++
-	}
+	rank := n.tried + int32(algo.OneIf(n.onlySpares))
 	return n.cost + departureCost*int64(bits.Len32(uint32(rank)))
 }
 

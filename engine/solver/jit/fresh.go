@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 const (
@@ -145,9 +146,7 @@ func (f *freshSearch) takeBack() {
 	for writes := 0; length > 0 && writes < 2*f.mayMiss; length-- {
 		op := f.order[length-1]
 		f.isPlaced[op] = false
-		if !f.Read[op] {
-			writes++
-		}
+		writes += algo.OneIf(!f.Read[op])
 	}
 	f.order = f.order[:length]
 	f.states = f.states[:length+1]

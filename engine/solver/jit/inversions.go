@@ -101,18 +101,12 @@ func (f *inversionFinder) addChange(write, key int32) {
 			if anyPrecedes(f.Keys.Overdue, write, read) {
 				f.found = append(f.found, pair{earlier: write, later: read})
 			}
-			if f.Keys.isMonotonic(read) {
-				f.addMissed(missedChange{read: read, key: key})
+			if m := (missedChange{read: read, key: key}); f.Keys.isMonotonic(read) && !f.isMissed[m] {
+				f.isMissed[m] = true
+				session := f.Keys.Sessions[read].Session
+				f.missedIn[session] = append(f.missedIn[session], m)
 			}
 		}
-	}
-}
-
-func (f *inversionFinder) addMissed(m missedChange) {
-	if !f.isMissed[m] {
-		f.isMissed[m] = true
-		session := f.Keys.Sessions[m.read].Session
-		f.missedIn[session] = append(f.missedIn[session], m)
 	}
 }
 

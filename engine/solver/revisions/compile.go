@@ -170,9 +170,7 @@ func (c *compiler) compileCase(described spec.Case, x int32) opCase {
 			w.hi = min(w.hi, cond.hi)
 		}
 	}
-	for _, change := range described.Changes {
-		w.writes = append(w.writes, c.compileWrite(change, x))
-	}
+	w.writes = algo.Map(described.Changes, func(change spec.Change) write { return c.compileWrite(change, x) })
 	return w
 }
 

@@ -129,7 +129,8 @@ func (p *problem) newSearch(reads []int32) *search {
 		s.anchorCount += algo.OneIf(s.isAnchor[x])
 	}
 	turn.AfterScan(&p.budget, p.v.N)
-	s.subsets = newSubsets(p, s.outOfBudget)
+	s.subsets = &subsets{problem: p, stop: s.outOfBudget, columns: make([]column, len(p.initial)),
+		status: make([]status, p.v.N)}
 	s.deepest = &node{state: p.initial}
 	s.enqueue(s.deepest)
 	return s

@@ -117,10 +117,6 @@ func (e *subsets) cost(x int32) int {
 	return oldPendingCost
 }
 
-func newSubsets(p *problem, stop func() bool) *subsets {
-	return &subsets{problem: p, stop: stop, columns: make([]column, len(p.initial)), status: make([]status, p.v.N)}
-}
-
 // start prepares the enumeration of the subsets of pool that lead from the numbers in state to what r read.
 // forbidden marks, by operation, those that no set may have; it may be nil. start takes the predecessors of r, and
 // reports false if one of them is forbidden.
@@ -293,12 +289,7 @@ func (e *subsets) takeBefore(x int32) bool {
 // tooCostly reports whether closing all gaps must exceed the limit on the cost. One more addition costs at least
 // 1, and closes at most maxCellsPerOp gaps.
 func (e *subsets) tooCostly() bool {
-	openGaps := 0
-	for _, t := range e.reads {
-		if e.columns[t.cell].gap != 0 {
-			openGaps++
-		}
-	}
+	openGaps := algo.Count(e.reads, func(t term) bool { return e.columns[t.cell].gap != 0 })
 	return openGaps > (e.limits.cost-e.costSoFar)*e.maxCellsPerOp
 }
 

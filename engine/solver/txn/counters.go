@@ -343,10 +343,7 @@ func (p Problem) decideWithSums(strength Strength) spec.Part {
 }
 
 // amount is what a write adds to a sum, or what a read found there.
-func (a *Access) amount() int64 {
-	n, _ := a.Value.Int64()
-	return n
-}
+func (a *Access) amount() int64 { return number(a.Value) }
 
 // checkSumBounds checks that each read of the sum c lies between the least and the greatest total of its
 // writes. It marks all reads as ambiguous, since the search must choose the writes that each saw.

@@ -10,6 +10,8 @@ package txn
 // Prefix and stronger levels. So it has few transactions, and every set of them can be tried.
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -49,12 +51,10 @@ func (p Problem) firstUnexplainedSum(cs counters, x int32) (cell int32, found bo
 		}
 		value, _ := boundedInt(s.Value)
 		fromOthers := value - cs[s.Cell].initial - addedBy(p.Uses.Steps[x][:i], s.Cell)
-		explained := false
 		for set := range possible {
 			possible[set] = possible[set] && p.addedBySet(set, s.Cell) == fromOthers
-			explained = explained || possible[set]
 		}
-		if !explained {
+		if !slices.Contains(possible, true) {
 			return s.Cell, true
 		}
 	}

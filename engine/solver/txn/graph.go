@@ -94,9 +94,6 @@ func (g *graph) link(from, to int32, why literal) {
 	g.into[to] = append(g.into[to], arc{from: from, to: to, why: why})
 }
 
-// unlink removes the last arc into a node.
-func (g *graph) unlink(to int32) { g.into[to] = g.into[to][:len(g.into[to])-1] }
-
 // sortFrom makes a new order by depth-first search: the roots in turn, each after its ancestors. So
 // the order is as close to that of roots as the arcs allow. It returns the arcs that point backward
 // in the order. Each closes a cycle, and each cycle has one.

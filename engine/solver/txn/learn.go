@@ -134,7 +134,7 @@ func (s *learner) backjump(level int) {
 		if a, ok := s.arc(l); ok && keep+i < s.applied {
 			// An arc that stayed behind would close cycles that no assignment has.
 			invariant.Assert(s.into[a.to][len(s.into[a.to])-1] == a, "the arc to take back is the last into its node")
-			s.unlink(a.to)
+			s.into[a.to] = s.into[a.to][:len(s.into[a.to])-1]
 		}
 		s.isTrue[l] = false
 	}

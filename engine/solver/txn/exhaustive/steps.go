@@ -62,9 +62,7 @@ func (m *translation) addSteps(o *object, uses *spec.CellUses) {
 			t.readsByCell[seen.Cell] = append(t.readsByCell[seen.Cell], seen)
 		}
 	}
-	for c := range int32(len(uses.Key)) {
-		m.cells = append(m.cells, t.newCell(c))
-	}
+	m.cells = append(m.cells, algo.Map(algo.Identity(len(uses.Key)), t.newCell)...)
 	for i, x := range o.txns {
 		for _, steps := range t.possibleSteps(i) {
 			m.txns[x].variants = append(m.txns[x].variants, t.newVariant(i, steps))

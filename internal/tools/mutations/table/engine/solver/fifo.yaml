@@ -18,6 +18,6 @@
 
 - rule: A pending operation takes effect only after its call.
   file: moves.go
-  old: ' && s.nextIn(c, pool) <= deadline'
-  new: ''
+  old: 's.problem.In[s.pools[pool][c.used[pool]]] <= deadline'
+  new: 'true'
   test: TestEqualsReference
