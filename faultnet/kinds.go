@@ -99,11 +99,6 @@ func kindsWhere(matches func(Kind) bool) (kinds []Kind) {
 	return kinds
 }
 
-// kindsTaking lists the kinds to which an optional field applies.
-func kindsTaking(field faultkind.Fields) []Kind {
-	return kindsWhere(func(k Kind) bool { return k.takes(field) })
-}
-
 // linkKinds are the kinds that a Rule may have.
 var linkKinds = append([]Kind{Pass}, kindsWhere(Kind.OnLinks)...)
 

@@ -101,19 +101,9 @@ func (p *planner) nodes(at, length time.Duration, kind Kind, nodes ...string) {
 	p.add(Step{At: at, For: length, Kind: kind, Nodes: nodes})
 }
 
-// across lists the links from nodes of a to nodes of b.
-func across(a, b []string) (links []Link) {
-	for _, from := range a {
-		for _, to := range b {
-			links = append(links, Link{from, to})
-		}
-	}
-	return links
-}
-
 // cut parts a from b, both ways.
 func (p *planner) cut(at, length time.Duration, kind Kind, a, b []string) {
-	p.links(at, length, kind, Both, append(across(a, b), across(b, a)...))
+	p.links(at, length, kind, Both, append(p.t.linksFrom(a, b), p.t.linksFrom(b, a)...))
 }
 
 // around lists the links from and to a node, or the leader.
@@ -179,8 +169,8 @@ func (p *planner) deafen(at, length time.Duration) {
 	s := p.dice.shuffled(p.group(1))
 	unheard := s[:1+p.dice.below(max(1, len(s)-1))]
 	others := p.t.nodesExcept(unheard)
-	p.links(at, length, Drop, Forward, across(unheard, others))
-	p.links(at, length, Drop, Backward, across(others, unheard))
+	p.links(at, length, Drop, Forward, p.t.linksFrom(unheard, others))
+	p.links(at, length, Drop, Backward, p.t.linksFrom(others, unheard))
 }
 
 // flake troubles one to three links between nodes, or one of a client.

@@ -289,7 +289,8 @@ func checkDetails(step Step) error {
 	case step.Kind == Replace && len(step.Nodes) > 1:
 		return fmt.Errorf("%d nodes; expected one at a time", len(step.Nodes))
 	case step.File != "" && !step.Kind.takes(faultkind.File):
-		return fmt.Errorf("file %q; expected it only with %s", step.File, joinKinds(kindsTaking(faultkind.File)))
+		takesFile := func(k Kind) bool { return k.takes(faultkind.File) }
+		return fmt.Errorf("file %q; expected it only with %s", step.File, joinKinds(kindsWhere(takesFile)))
 	}
 	return checkFilePattern("file", step.File)
 }

@@ -73,7 +73,8 @@ func TestCutServiceCutsOnlyTheLeaderFromOneService(t *testing.T) {
 		service := topology.ServiceOf(step.Links[0].To)
 		cut[service.Name] = true
 		leader := []string{"n1"}
-		if want := append(across(leader, service.Nodes), across(service.Nodes, leader)...); !slices.Equal(step.Links, want) {
+		want := append(topology.linksFrom(leader, service.Nodes), topology.linksFrom(service.Nodes, leader)...)
+		if !slices.Equal(step.Links, want) {
 			t.Fatalf("got %v, want %v", step.Links, want)
 		}
 	}
