@@ -156,12 +156,6 @@ func (r replica) Close() error { return errors.Join(r.circle.Close(), r.register
 
 // newest returns the newest of some versions, and whether they are all equal.
 func newest(list []version) (v version, agreed bool) {
-	v, agreed = list[0], true
-	for _, w := range list[1:] {
-		c := w.Stamp.compare(v.Stamp)
-		if agreed = agreed && c == 0; c > 0 {
-			v = w
-		}
-	}
-	return v, agreed
+	v = slices.MaxFunc(list, func(a, b version) int { return a.Stamp.compare(b.Stamp) })
+	return v, !slices.ContainsFunc(list, func(other version) bool { return other.Stamp != v.Stamp })
 }

@@ -172,10 +172,7 @@ func (a *agent) read(ctx context.Context, key, mode string) (entry, error) {
 // write makes a change, and returns the key's new entry without its value. It sends a transaction of one operation,
 // because the reply to a plain write lacks the index.
 func (a *agent) write(ctx context.Context, wanted change) (entry, error) {
-	body, err := json.Marshal([]map[string]change{{"KV": wanted}})
-	if err != nil {
-		return entry{}, err
-	}
+	body, _ := json.Marshal([]map[string]change{{"KV": wanted}}) // strings, bytes and integers always encode
 	r, err := a.send(ctx, http.MethodPut, "/v1/txn", "", body)
 	if err != nil {
 		return entry{}, err

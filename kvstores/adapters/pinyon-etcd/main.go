@@ -14,6 +14,7 @@ import (
 	etcd "go.etcd.io/etcd/client/v3"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/algo"
 	"pinyon/kvstores/adapters/internal/leader"
 	"pinyon/kvstores/catalog"
 )
@@ -96,10 +97,7 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 func (s *store) command(n adapter.Node) (adapter.Command, error) {
 	client := n.Ports[adapter.ClientPort]
 	peer := n.Ports["peer"]
-	var members []string
-	for _, node := range n.Nodes {
-		members = append(members, node+"=http://"+peer.Shared[node])
-	}
+	members := algo.Map(n.Nodes, func(node string) string { return node + "=http://" + peer.Shared[node] })
 	s.peerURLs.Store(n.Name, "http://"+peer.Shared[n.Name])
 	server := cmp.Or(n.Server, s.server)
 	flags := s.settingFlags(server)

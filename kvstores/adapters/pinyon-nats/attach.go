@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/algo"
 	"pinyon/kvstores/adapters/internal/endpoint"
 )
 
@@ -77,10 +78,7 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 			return a, fmt.Errorf("the URL's parameter replicas must be 1 to %d", maxReplicas)
 		}
 	} else if roles[0].Cluster != "" {
-		servers := map[string]bool{}
-		for _, role := range roles {
-			servers[role.Server] = true
-		}
+		servers := algo.SetOf(roles, func(role endpoint.Role) string { return role.Server })
 		s.replicas = min(len(servers), maxReplicas)
 	}
 	// A direct get is answered by a replica, without asking the leader.
