@@ -28,7 +28,8 @@ type movable interface {
 // network, moved is called with the copy of the target that the run must use.
 func (c *Config) locate(moved func(Target)) cluster.Location {
 	target := c.Target
-	if c.PrivateNetwork || needsPrivateNetwork(target) {
+	_, fromFile := target.(*clusterFileTarget) // such a target can run only on a private network
+	if c.PrivateNetwork || fromFile {
 		return cluster.OnPrivateNetwork(c.Seed, func(
 			ctx context.Context, nodes *cluster.Cluster, network *privatenet.Network,
 		) (cluster.Store, error) {
@@ -48,12 +49,6 @@ func (c *Config) locate(moved func(Target)) cluster.Location {
 		return cluster.AlreadyRunning(attached.addresses, attached.reserve)
 	}
 	return cluster.BehindProxies(c.Seed)
-}
-
-// needsPrivateNetwork reports whether a target can run nowhere else.
-func needsPrivateNetwork(t Target) bool {
-	_, fromFile := t.(*clusterFileTarget)
-	return fromFile
 }
 
 // location is locate for those who only plan a run.

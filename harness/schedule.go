@@ -50,11 +50,6 @@ func (c *Config) settleAndPlan() (*faultnet.Schedule, error) {
 	return c.schedule(c.topology(c.Nodes, c.Clients))
 }
 
-// asksFor reports whether a profile is among c.Faults.
-func (c *Config) asksFor(profile string) bool {
-	return slices.Contains(faultnet.SplitFaults(c.Faults), profile)
-}
-
 // request returns what the planner needs to plan the run's faults.
 func (c *Config) request(t faultnet.Topology) faultnet.Request {
 	claim := c.Target.Claim()
@@ -90,7 +85,8 @@ func (c *Config) request(t faultnet.Topology) faultnet.Request {
 
 // omitted lists the classes of faults that are left out of the plan, if the profile chaos is part of it.
 func (c *Config) omitted() []faultsupport.Gap {
-	if !c.asksFor("chaos") || c.Schedule != nil && c.Schedule.Profile != "chaos" {
+	asked := slices.Contains(faultnet.SplitFaults(c.Faults), "chaos")
+	if !asked || c.Schedule != nil && c.Schedule.Profile != "chaos" {
 		return nil
 	}
 	return c.abilities().OmittedFromChaos()

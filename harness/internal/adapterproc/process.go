@@ -153,7 +153,8 @@ func (p *Process) listen(out io.ReadCloser) {
 // ask writes one call and waits for its answer.
 func (p *Process) ask(ctx context.Context, call adapter.Request) (answer, error) {
 	if until, ok := ctx.Deadline(); ok {
-		call.TimeoutMS = untilMilliseconds(until)
+		// It is at least 1, because many client libraries read 0 as "no timeout".
+		call.TimeoutMS = max(1, time.Until(until).Round(time.Millisecond).Milliseconds())
 	}
 	c := make(chan answer, 1)
 	p.mutex.Lock()
@@ -226,9 +227,4 @@ func (p *Process) Err() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	return cmp.Or(p.ended, p.failed)
-}
-
-// untilMilliseconds is at least 1: many client libraries read 0 as "no timeout".
-func untilMilliseconds(t time.Time) int64 {
-	return max(1, time.Until(t).Round(time.Millisecond).Milliseconds())
 }

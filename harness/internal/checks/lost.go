@@ -197,10 +197,10 @@ func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
 func (c *lossCheck) unreadNodes(found *Findings) (nodes []string) {
 	primaryAnswers := (c.Promises.PrimaryOnly || c.services.sawStandby()) && found.Unavailable == nil
 	for _, id := range c.Nodes {
-		if primaryAnswers && !c.Cluster.IsDown(id) && !c.gaveFinalRead(id) {
+		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
+		if primaryAnswers && !c.Cluster.IsDown(id) && algo.All(algo.SortedKeys(c.readings.byKey), unread) {
 			continue
 		}
-		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
 		if slices.Contains(c.silent, id) || slices.ContainsFunc(algo.SortedKeys(c.missing), unread) {
 			nodes = append(nodes, id)
 		}
@@ -212,16 +212,6 @@ func (c *lossCheck) unreadNodes(found *Findings) (nodes []string) {
 		}
 	}
 	return nodes
-}
-
-// gaveFinalRead reports whether a node has answered the final read of any key.
-func (c *lossCheck) gaveFinalRead(id string) bool {
-	for _, byNode := range c.readings.byKey {
-		if byNode[id] != history.Absent {
-			return true
-		}
-	}
-	return false
 }
 
 // awaitMissing reads the keys of the missing writes again, until the writes show or the time is over.

@@ -18,6 +18,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/harness/internal/async"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -221,13 +222,10 @@ func (r *replicaCheck) caveat(result *report.Replicas, nodes []string) string {
 	if result == nil && len(nodes) > 0 {
 		return "the replicas were not compared, since no node ever gave its state " + why(nodes[0])
 	}
-	var silent []string
-	for _, node := range nodes {
+	silent := algo.Filter(nodes, func(node string) bool {
 		fellSilent := r.finalWait != nil && slices.Contains(r.finalWait.nodesThatAre(silentReplica), node)
-		if fellSilent || len(r.states.trackOf(node).samples) == 0 {
-			silent = append(silent, node)
-		}
-	}
+		return fellSilent || len(r.states.trackOf(node).samples) == 0
+	})
 	if silent != nil {
 		return "the final state of " + phrase.And(silent) + " was not compared " + why(silent[0])
 	}

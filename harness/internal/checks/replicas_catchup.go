@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -129,13 +130,9 @@ func (w *catchUp) keepOnly(nodes []string) {
 }
 
 // nodesThatAre returns the nodes with a standing, in order.
-func (w *catchUp) nodesThatAre(s standing) (nodes []string) {
-	for node, p := range w.nodes {
-		if p.standing == s {
-			nodes = append(nodes, node)
-		}
-	}
-	return phrase.SortedNodes(nodes)
+func (w *catchUp) nodesThatAre(s standing) []string {
+	hasStanding := func(node string) bool { return w.nodes[node].standing == s }
+	return phrase.SortedNodes(algo.Filter(algo.SortedKeys(w.nodes), hasStanding))
 }
 
 // furthest returns the first of the nodes with the highest position. There must be a node.

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/consistency/report"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -146,13 +147,9 @@ func (l *stateLog) remember(position uint64, answer nodeDigest) {
 
 // groupByDigest returns the nodes that gave each digest, the rarest digest first.
 func groupByDigest(answers []nodeDigest) (groups []report.ReplicaDigest) {
-	for _, a := range answers {
-		i := slices.IndexFunc(groups, func(g report.ReplicaDigest) bool { return g.Digest == a.digest })
-		if i < 0 {
-			i = len(groups)
-			groups = append(groups, report.ReplicaDigest{Digest: a.digest})
-		}
-		groups[i].Nodes = phrase.SortedNodes(append(groups[i].Nodes, a.node))
+	for _, alike := range algo.GroupBy(answers, func(a nodeDigest) string { return a.digest }) {
+		nodes := algo.Map(alike, func(a nodeDigest) string { return a.node })
+		groups = append(groups, report.ReplicaDigest{Digest: alike[0].digest, Nodes: phrase.SortedNodes(nodes)})
 	}
 	slices.SortStableFunc(groups, func(a, b report.ReplicaDigest) int { return len(a.Nodes) - len(b.Nodes) })
 	return groups

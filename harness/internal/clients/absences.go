@@ -7,6 +7,7 @@ package clients
 // as the id of a new session.
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -81,21 +82,15 @@ func (a *Absences) noteOutput(out history.Value) {
 		a.previousGeneration = a.firstReturned
 		a.firstReturned = map[history.Value]time.Time{}
 	}
+	now := time.Now()
 	for _, v := range values {
-		first := a.firstReturnOf(v)
-		if first.IsZero() {
-			first = time.Now()
-		}
-		a.firstReturned[v] = first
+		a.firstReturned[v] = cmp.Or(a.firstReturnOf(v), now)
 	}
 }
 
 // firstReturnOf returns the zero time for a value that is not known. The caller holds the mutex.
 func (a *Absences) firstReturnOf(v history.Value) time.Time {
-	if first, ok := a.firstReturned[v]; ok {
-		return first
-	}
-	return a.previousGeneration[v]
+	return cmp.Or(a.firstReturned[v], a.previousGeneration[v])
 }
 
 // scalarsOf returns the strings and integers in v. Of a long list, it takes the last, which are usually the newest.

@@ -173,12 +173,8 @@ func (p *proxies) setRunning(id string, running bool) {
 }
 
 func (p *proxies) portTaken(id string) bool {
-	for _, port := range p.cluster.nodes[id].spec.Ports {
-		if sockets.Taken(port.Listen) {
-			return true
-		}
-	}
-	return false
+	ports := slices.Collect(maps.Values(p.cluster.nodes[id].spec.Ports))
+	return slices.ContainsFunc(ports, func(port adapter.Port) bool { return sockets.Taken(port.Listen) })
 }
 
 // notices warns if a node uses UDP in a run whose link faults went through the proxies, which carry only TCP.

@@ -100,10 +100,7 @@ func (r *reader) optionalBool(key string) *bool {
 
 // boolOr returns the value of a key, or fallback if it is absent.
 func (r *reader) boolOr(key string, fallback bool) bool {
-	if value := r.optionalBool(key); value != nil {
-		return *value
-	}
-	return fallback
+	return *cmp.Or(r.optionalBool(key), &fallback)
 }
 
 // list returns the values of a key that must be a list.

@@ -12,12 +12,9 @@ import (
 func absentNodes(t faultnet.Topology, step faultnet.Step) []string {
 	cutsLinks := slices.Contains([]faultnet.Kind{faultnet.Drop, faultnet.Stall, faultnet.Reset, faultnet.Refuse}, step.Kind)
 	hits := func(from, to string) bool { return slices.Contains(step.Links, faultnet.Link{From: from, To: to}) }
-	var absent []string
-	for _, node := range t.Dialed() {
+	return algo.Filter(t.Dialed(), func(node string) bool {
 		reached := algo.Count(t.Nodes, func(other string) bool { return !hits(node, other) && !hits(other, node) })
-		if cutsLinks && reached <= len(t.Nodes)/2 || step.Kind == faultnet.Pause && slices.Contains(step.Nodes, node) {
-			absent = append(absent, node)
-		}
-	}
-	return absent
+		isPaused := step.Kind == faultnet.Pause && slices.Contains(step.Nodes, node)
+		return isPaused || cutsLinks && reached <= len(t.Nodes)/2
+	})
 }

@@ -3,7 +3,6 @@ package nemesis
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"syscall"
 
 	"pinyon/faultnet"
@@ -31,20 +30,18 @@ var diskOps = map[faultnet.Event]disk.Op{
 func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (event *Firing, release func()) {
 	released := make(chan struct{})
 	release = sync.OnceFunc(func() { close(released) })
-	fired := make(chan *Firing, 1)
-	var seen atomic.Int64
+	counter := newEventCounter(step.Trigger)
 	for _, id := range step.Nodes {
 		d := c.Disk(id)
 		if d == nil {
 			continue
 		}
 		remove := d.Intercept(func(call disk.Call) error {
-			if !call.Matches(diskOps[step.Trigger.On], step.Trigger.Match) ||
-				seen.Add(1) != int64(max(step.Trigger.Count, 1)) {
+			if !call.Matches(diskOps[step.Trigger.On], step.Trigger.Match) || counter.left.Add(-1) != 0 {
 				return nil
 			}
 			c.NoteHold(id, release)
-			fired <- &Firing{Node: id, Event: phrase.Printable(call.String())}
+			counter.fired <- &Firing{Node: id, Event: phrase.Printable(call.String())}
 			select {
 			case <-released:
 				return nil
@@ -57,9 +54,8 @@ func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (ev
 		})
 		defer remove()
 	}
-	select {
-	case event = <-fired:
-	case <-ctx.Done():
+	event = counter.await(ctx)
+	if event == nil {
 		release() // in case the event comes just now
 	}
 	return event, release

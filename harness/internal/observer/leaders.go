@@ -56,15 +56,13 @@ func FailoverCaveat(stats *report.Statistics, targets []string) string {
 		}
 		return report.NoFailover
 	}
-	if stats.Leadership.Changes > 0 {
-		return ""
-	}
 	// A fault asks for the leader itself, so it may have met one that the observer missed.
-	for _, target := range targets {
+	wasMissed := func(target string) bool {
 		hasTarget := func(p report.LeaderPeriod) bool { return slices.Contains(p.Nodes, target) }
-		if !slices.ContainsFunc(stats.Leadership.Periods, hasTarget) {
-			return ""
-		}
+		return !slices.ContainsFunc(stats.Leadership.Periods, hasTarget)
+	}
+	if stats.Leadership.Changes > 0 || slices.ContainsFunc(targets, wasMissed) {
+		return ""
 	}
 	return report.NoFailover
 }

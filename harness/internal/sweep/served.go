@@ -52,12 +52,9 @@ func majoritySide(nodes []string, s faultnet.Step) map[string]bool {
 		return nil
 	}
 	cut := func(a, b string) bool { return slices.Contains(s.Links, faultnet.Link{From: a, To: b}) }
-	side := map[string]bool{}
-	for _, a := range nodes {
-		if algo.Count(nodes, func(b string) bool { return a == b || !cut(a, b) && !cut(b, a) }) > len(nodes)/2 {
-			side[a] = true
-		}
-	}
+	side := algo.Set(algo.Filter(nodes, func(a string) bool {
+		return algo.Count(nodes, func(b string) bool { return a == b || !cut(a, b) && !cut(b, a) }) > len(nodes)/2
+	}))
 	if len(side) == len(nodes) {
 		return nil // everybody can: there is no side
 	}

@@ -10,7 +10,7 @@ import (
 	"pinyon/engine/history"
 )
 
-// WithReply adds the output and the hints of a reply, either of which may be nil.
+// WithReply adds the output and the hints of a reply, either of which may be nil. It sorts the hints by name.
 func (r Result) WithReply(out, hints json.RawMessage) Result {
 	var err error
 	if out != nil {
@@ -19,19 +19,11 @@ func (r Result) WithReply(out, hints json.RawMessage) Result {
 		}
 	}
 	if hints != nil {
-		if r.Hints, err = hintsOf(string(hints)); err != nil {
+		if r.Hints, err = history.ParseHints(string(hints)); err != nil {
+			r.Hints = nil
 			r.Error = "invalid hints: " + err.Error()
 		}
+		slices.SortFunc(r.Hints, func(a, b history.Hint) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	return r
-}
-
-// hintsOf reads a JSON object of hints, sorted by name.
-func hintsOf(text string) ([]history.Hint, error) {
-	hints, err := history.ParseHints(text)
-	if err != nil {
-		return nil, err
-	}
-	slices.SortFunc(hints, func(a, b history.Hint) int { return cmp.Compare(a.Name, b.Name) })
-	return hints, nil
 }
