@@ -168,16 +168,16 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 			drafts[0].Difference(drafts[1]))
 	}
 	var chosen *propose.Draft
-	var verdict spec.Kind
+	var chosenFails bool
 	var firstErr, doubt error
 	for i := range drafts {
 		draft := &drafts[i]
 		trial := AdoptOptions(draft, o)
 		needsVerdict := len(drafts) > 1 || draft.MayHide != nil || draft.MayExcuse != nil
-		var kind spec.Kind
+		var fails bool
 		var err, unreadable error
 		if needsVerdict {
-			kind, err = verdictOf(ctx, path, trial)
+			fails, err = findsViolation(ctx, path, trial)
 		}
 		if !needsVerdict || err != nil { // a verdict shows that the file can be read
 			_, unreadable = DryRun(ctx, path, trial)
@@ -196,15 +196,15 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 			return *draft, err
 		case chosen == nil:
 			chosen = draft
-			verdict = kind
-		case kind != verdict:
+			chosenFails = fails
+		case fails != chosenFails:
 			return propose.Draft{}, fmt.Errorf("the verdict depends on something that the log does not say. %s",
 				chosen.Difference(*draft))
 		}
 		switch {
-		case kind == spec.Violation && draft.MayExcuse != nil:
+		case fails && draft.MayExcuse != nil:
 			doubt = cmp.Or(doubt, errors.New(draft.MayExcuse[0]))
-		case kind != spec.Violation && draft.MayHide != nil:
+		case !fails && draft.MayHide != nil:
 			doubt = cmp.Or(doubt, errors.New(draft.MayHide[0]))
 		}
 	}
@@ -245,18 +245,15 @@ func AdoptOptions(draft *propose.Draft, o Options) Options {
 	return o
 }
 
-// verdictOf checks the file with the options of a draft. It returns Violation if that finds one, and else Consistent.
-func verdictOf(ctx context.Context, path string, trial Options) (spec.Kind, error) {
+// findsViolation checks the file with the options of a draft.
+func findsViolation(ctx context.Context, path string, trial Options) (bool, error) {
 	result, err := File(ctx, path, trial)
 	if err != nil {
-		return 0, err
+		return false, err
 	}
 	// An analysis has no budget. Its verdict is unknown if the log ends too early to show a loss.
 	if _, isAnalysis := result.Definitions.Model.Analysis(); result.Kind == spec.Unknown && !isAnalysis {
-		return 0, errors.New("the log has several readings, and comparing their verdicts takes too long")
+		return false, errors.New("the log has several readings, and comparing their verdicts takes too long")
 	}
-	if result.Kind == spec.Violation {
-		return spec.Violation, nil
-	}
-	return spec.Consistent, nil
+	return result.Kind == spec.Violation, nil
 }

@@ -79,8 +79,6 @@ func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error)
 	if o.Definitions, err = o.Resolve(nil); err == nil {
 		err = spec.Guarded(run)
 	}
-	if err != nil {
-		out.Err = errs.Classify(err)
-	}
+	out.Err = errs.Classify(err)
 	return out, out.Err
 }

@@ -24,8 +24,8 @@ func (c *Check) Analyse(a models.Analysis) error {
 	input := c.Input
 	o := c.Options
 	rep := &c.Report
-	if err := c.refuseSettings(o); err != nil {
-		return err
+	if flag := settings.ByAnalysis.RefusedFlag(o); flag != "" {
+		return errs.Usagef("%s cannot be used here: model %s is %s", flag, c.Definitions.Model.Name, settings.ByAnalysis.Name)
 	}
 	s, result, err := limitToKey(o, a).Bind(input.Raw, o.WithBudget(input.DecodingOptions()))
 	if err != nil {
@@ -123,13 +123,4 @@ func (r *Result) KindOfCheck() settings.Taker {
 		return settings.ByAnalysis
 	}
 	return settings.ByModel
-}
-
-// refuseSettings returns an error for the first option that the kind of check does not accept.
-func (r *Result) refuseSettings(o *settings.Options) error {
-	kind := r.KindOfCheck()
-	if flag := kind.RefusedFlag(o); flag != "" {
-		return errs.Usagef("%s cannot be used here: model %s is %s", flag, r.Definitions.Model.Name, kind.Name)
-	}
-	return nil
 }

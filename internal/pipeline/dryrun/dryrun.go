@@ -132,29 +132,28 @@ func describeTime(h *history.Raw, file *importers.WrittenFile) *report.DryRunTim
 
 // decode finds the definitions and sets d.Subject, as a check does.
 func (d *dryRun) decode(ctx context.Context) error {
-	r := &d.Result
 	o := d.Options
 	o.Started = time.Now()
 	if err := d.Define(ctx); err != nil {
 		return err
 	}
-	d.out.Model = cmp.Or(r.Definitions.Model.Name, interpret.NoModel)
+	d.out.Model = cmp.Or(d.Definitions.Model.Name, interpret.NoModel)
 	switch {
-	case r.Inferred:
+	case d.Inferred:
 		d.out.ModelSource = "inferred"
 	case o.Definitions.HasModel():
 		d.out.ModelSource = "flag"
 	case d.out.Model != interpret.NoModel:
 		d.out.ModelSource = "file"
 	}
-	if a, ok := r.Definitions.Model.Analysis(); ok {
+	if a, ok := d.Definitions.Model.Analysis(); ok {
 		d.out.IsAnalysis = true
 		return d.decodeForAnalysis(a)
 	}
 	if err := d.Bind(); err != nil {
 		return err
 	}
-	d.out.Level = r.Definitions.Level.Name
+	d.out.Level = d.Definitions.Level.Name
 	d.out.LevelIsAssumed = o.Definitions.Level.Name == "" && d.Input.Raw.Header.Level == ""
 	if o.Level == definitions.AllLevels {
 		d.out.Level += ", and all others"
@@ -165,35 +164,33 @@ func (d *dryRun) decode(ctx context.Context) error {
 // decodeForAnalysis sets d.Subject. An analysis decodes and judges in one pass, without a search, so it is run and its
 // findings are dropped.
 func (d *dryRun) decodeForAnalysis(a models.Analysis) error {
-	r := &d.Result
 	if err := d.Analyse(a); err != nil {
 		return err
 	}
-	r.Report.Rules.Initial = "" // the report has only a placeholder
+	d.Report.Rules.Initial = "" // the report has only a placeholder
 	if header := &d.Input.Raw.Header; header.InitialUnknown {
-		r.Report.Rules.Initial = "unknown"
+		d.Report.Rules.Initial = "unknown"
 	} else if a.Initial != "" {
-		r.Report.Rules.Initial = header.Initial.Text()
+		d.Report.Rules.Initial = header.Initial.Text()
 	}
 	return nil
 }
 
 // describeOracles applies each oracle to the history, and reports how many operations it orders.
 func (d *dryRun) describeOracles() error {
-	r := &d.Result
 	v := d.Subject.View
-	r.Report.Subject = d.Subject
-	r.Report.CheckedOracles = r.Definitions.Oracles
+	d.Report.Subject = d.Subject
+	d.Report.CheckedOracles = d.Definitions.Oracles
 	// This refuses a --key that the history lacks.
 	if _, err := d.Options.EngineOptions(v, nil); err != nil {
 		return err
 	}
-	for _, oracle := range r.Definitions.Oracles {
+	for _, oracle := range d.Definitions.Oracles {
 		rules := order.NewRules(v)
 		if err := oracle.Apply(rules); err != nil {
 			return errs.Located(d.out.Path, fmt.Errorf("oracle %s: %w", oracle.Name, err))
 		}
-		remark.Ordering.Note(&r.Report, rules.Notices...)
+		remark.Ordering.Note(&d.Report, rules.Notices...)
 		isMissing := func(name string) bool { return v.Hints[name] == nil }
 		d.out.Oracles = append(d.out.Oracles, report.DryRunOracle{
 			Name:    oracle.Name,
@@ -310,15 +307,14 @@ func (d *dryRun) relevantRules() report.Rules {
 // listRemarks reports the assumptions, notices and warnings of reading. A check warns only of what its verdict may rest
 // on. There is no verdict here, so whatever could decide either verdict is a warning.
 func (d *dryRun) listRemarks(warnings []spec.Remark) {
-	r := &d.Result
 	imported := d.Input.Imported
-	r.Report.DropRemarks(remark.DefaultLevel.Is) // LevelIsAssumed says that
-	notices := append(remark.FileReading.Notices(imported.Warnings...), r.Report.Notices()...)
+	d.Report.DropRemarks(remark.DefaultLevel.Is) // LevelIsAssumed says that
+	notices := append(remark.FileReading.Notices(imported.Warnings...), d.Report.Notices()...)
 	warnings = append(warnings, algo.Map(slices.Concat(imported.MayAccuse, imported.MayHide), explain.WarningOfColumn)...)
 	if d.Subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)
 		notices = append(notices, remark.ModelReading.Notices(d.Subject.Notices...)...)
-		warnings = slices.Concat(warnings, d.Subject.Warnings, explain.MissingHints(r))
+		warnings = slices.Concat(warnings, d.Subject.Warnings, explain.MissingHints(&d.Result))
 	}
 	if imported.Keyed {
 		d.out.Assumptions = append(d.out.Assumptions, "values are pairs [key value]")

@@ -64,13 +64,7 @@ type recordedPart struct {
 	value history.Value
 }
 
-// kindKey identifies a kind.
-type kindKey struct {
-	operationKey
-	answerKey
-}
-
-// operationKey is the half of a kindKey that is the same for all steps of a transaction.
+// operationKey and answerKey together identify a kind. The former is the same for all steps of a transaction.
 type operationKey struct {
 	name, model   string
 	input, status string
@@ -85,7 +79,8 @@ type answerKey struct {
 
 // kindTally counts the operations of a kind.
 type kindTally struct {
-	kindKey
+	operationKey
+	answerKey
 	count   int
 	example int // the index of an operation
 	size    int // its number of steps; a short transaction is the better example
@@ -274,7 +269,7 @@ func (s *sorter) tally(ops []int) (tallies []*kindTally) {
 			answer := answerKey{p.slot, s.form(p)}
 			t := byAnswer[answer]
 			if t == nil {
-				t = &kindTally{kindKey: kindKey{key, answer}, example: i, size: len(answers), last: -1}
+				t = &kindTally{operationKey: key, answerKey: answer, example: i, size: len(answers), last: -1}
 				byAnswer[answer] = t
 				tallies = append(tallies, t)
 			}
@@ -498,7 +493,7 @@ func (s *sorter) form(p recordedPart) string {
 }
 
 // describe returns report.OperationKind.Answer. withInput says that the kinds of this name differ in their inputs.
-func (k kindKey) describe(withInput bool) string {
+func (k *kindTally) describe(withInput bool) string {
 	answer := anomaly.Clip(k.answer, 60)
 	var text string
 	switch k.part {

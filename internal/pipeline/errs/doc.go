@@ -3,6 +3,5 @@
 //
 // An error gets its class by being wrapped, which leaves its message as it is, and callers test for a class with
 // errors.Is. [Usagef], [Malformedf], [Unreadable] and [In] make such errors, and [Classify] gives a class to those
-// of other packages. [Located] adds the path of a file to a message, and [Guarded] returns a panic, as of a user's
-// model, as an error.
+// of other packages. [Located] adds the path of a file to a message.
 package errs

@@ -243,11 +243,9 @@ func MissingHints(r *decide.Result) (warnings []spec.Remark) {
 func noteHintsWithoutOracle(r *decide.Result) {
 	rep := &r.Report
 	switch {
-	case r.Definitions.Oracles != nil: // after --oracle none, the list is empty but not nil
-		return
-	case r.Guess != nil: // the guess has its own notices, which say why no oracle fits
-		return
-	case rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
+	case r.Definitions.Oracles != nil, // after --oracle none, the list is empty but not nil
+		r.Guess != nil, // the guess has its own notices, which say why no oracle fits
+		rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
 		return
 	}
 	names := algo.Minus(hints.Ordering(rep.Subject.View.Hints), definitions.WordsOf(r.Definitions.Level))

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/settings"
@@ -159,13 +160,11 @@ func laggingReplicas(lags *consistency.Lags, bound history.Lag) []string {
 	if nodes != nil {
 		who = anomaly.Clip(strings.Join(nodes, ", "), 80)
 	}
-	lag := fmt.Sprintf("%d writes", worst.Versions.Max)
+	lag := phrase.Count(int(worst.Versions.Max), "write")
 	exceeded := fmt.Sprintf("k=%d", bound.Versions) // the bound, as the oracle applied-staleness takes it
 	if bound.Time >= 0 && worst.Greatest().Time > bound.Time {
 		lag = anomaly.Duration(worst.Time.Max)
 		exceeded = "t=" + strings.Replace(bound.Time.String(), "µ", "u", 1)
-	} else if worst.Versions.Max == 1 {
-		lag = "1 write"
 	}
 	notice := fmt.Sprintf("%s lagged by up to %s on keys other than the key being read, which the bound allows",
 		who, lag)

@@ -27,7 +27,6 @@ func (b badLineError) Unwrap() error { return b.error }
 // It waits for at most s.shortHistory lines after the error first appeared.
 func (s *stream) resultForError(ctx context.Context, err error) *pipeline.Result {
 	s.uncheckedLines = 0 // the same lines would only give the same error
-	// linesAtError is the size of the window when the error first appeared.
 	s.linesAtError = cmp.Or(s.linesAtError, len(s.lines))
 	if bad, ok := errors.AsType[badLineError](err); ok {
 		s.reportViolationBefore(ctx, bad.at)

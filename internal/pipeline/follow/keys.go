@@ -34,11 +34,10 @@ type keyState struct {
 	withheldValues map[any]int64 // the values of those writes, each with the time at which its last write expires
 	consumed       []line        // the lines of pending updates that a guessed cut assumed to have taken effect
 
-	restart      *restart   // the latest restart, or nil
-	abandoned    bool       // it is not checked any more, because it cannot be restarted
-	suspicion    *suspicion // nil unless it has failed since its last pass
-	recheckedOps int        // how many operations were checked in this round to explain its violations
-	retryAtOps   int        // after a cut failed with too many states, none is tried until it has this many operations
+	restart    *restart   // the latest restart, or nil
+	abandoned  bool       // it is not checked any more, because it cannot be restarted
+	suspicion  *suspicion // nil unless it has failed since its last pass
+	retryAtOps int        // after a cut failed with too many states, none is tried until it has this many operations
 
 	cutWithPending bool // it had a pending update when it was cut
 

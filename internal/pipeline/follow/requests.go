@@ -61,10 +61,6 @@ type knownRequests struct {
 	doubtful map[digest]*doubtfulRequest // see request_doubts.go
 }
 
-func newKnownRequests() knownRequests {
-	return knownRequests{all: map[digest]knownRequest{}, doubtful: map[digest]*doubtfulRequest{}}
-}
-
 // bytes estimates the memory of the maps, which are half empty after they have grown.
 func (k knownRequests) bytes() int64 {
 	const bytesPerRequest, bytesPerDoubt = 148, 256

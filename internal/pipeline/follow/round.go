@@ -17,15 +17,14 @@ import (
 func (s *stream) round(ctx context.Context) *pipeline.Result {
 	s.recheckAt = time.Time{}
 	defer s.publishTotals()
-	defer s.endRound()
+	defer s.notifyIfStalled()
+	defer clear(s.recheckedOps)
 	for {
 		_, problems, err := s.checkAndPrune(ctx, false /* final */)
 		if err != nil {
 			return s.resultForError(ctx, err)
 		}
-		// linesAtError is the size of the window when it first gave an error that later lines might mend. Any such
-		// error is gone now.
-		s.linesAtError = 0
+		s.linesAtError = 0 // any error that later lines might mend is gone now
 		// For each key that did not pass: wait for more lines, report the violation, or give the key up.
 		result, checkAgain := s.handleProblems(ctx, s.giveUpAmbiguitiesIfFull(problems))
 		if !checkAgain {
@@ -46,17 +45,6 @@ func (s *stream) giveUpAmbiguitiesIfFull(problems []problem) (left []problem) {
 		}
 	}
 	return left
-}
-
-// endRound resets recheckedOps of the keys that had a violation in this round. That field counts the operations
-// that were checked again for the key, and each round allows only so many. endRound also tells the user if one
-// silent file holds back the others.
-func (s *stream) endRound() {
-	for _, k := range s.violatedKeys {
-		k.recheckedOps = 0
-	}
-	s.violatedKeys = nil
-	s.notifyIfStalled()
 }
 
 // maxPruningTurns is how many turns of checkAndPrune may discard lines. Without a limit, two keys could fail in turn

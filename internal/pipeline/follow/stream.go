@@ -57,11 +57,11 @@ type stream struct {
 	// totals counts over the whole history. Its field Partial says that some lines have left the window.
 	totals          report.Stream
 	firstViolation  *pipeline.Result
-	violatedKeys    []*keyState // the keys with a violation in this round
-	largestKey      *largeKey   // the key to give up if memory runs out in this round, or nil
-	writesWereTried bool        // some window had writes of which none took effect
-	writeTookEffect bool        // some window had a write that did
-	inputEnded      bool        // no more lines will come
+	recheckedOps    map[*keyState]int // how many operations this round has checked to explain a key's violations
+	largestKey      *largeKey         // the key to give up if memory runs out in this round, or nil
+	writesWereTried bool              // some window had writes of which none took effect
+	writeTookEffect bool              // some window had a write that did
+	inputEnded      bool              // no more lines will come
 	// endedEarly says that the input was interrupted or truncated, while its latest results may rest on calls that
 	// were not written yet.
 	endedEarly bool
@@ -163,7 +163,8 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		s.windowOptions.Definitions.Model.Bind = s.bindWithSamples
 	}
 	s.overdueCalls = map[callID]line{}
-	s.requests = newKnownRequests()
+	s.recheckedOps = map[*keyState]int{}
+	s.requests = knownRequests{all: map[digest]knownRequest{}, doubtful: map[digest]*doubtfulRequest{}}
 	s.guess = newGuessState()
 	s.queue = newQueuedLists()
 	s.expiry = time.Duration(empty.Header.PendingExpires)
@@ -180,7 +181,6 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 // setLevel sets s.level from r, the check of an empty history. It returns why the model, the level or an option rules
 // out discarding, or "".
 func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
-	o := &s.userOptions
 	d := &r.Definitions
 	subject := r.Report.Subject
 	bound, _ := d.Level.StalenessBound()
@@ -196,7 +196,7 @@ func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 	// earlier state, instead of moving the read back in time.
 	s.level = discard.Level{Order: d.Level.Order, Bound: bound, OldStates: d.Level.Validity.OldStates}
 	s.level.PromiseOf = d.Level.PromiseOf
-	if flag := settings.FromWindows.RefusedFlag(o); flag != "" {
+	if flag := settings.FromWindows.RefusedFlag(&s.userOptions); flag != "" {
 		return flag + " needs the whole history"
 	}
 	return ""

@@ -15,7 +15,6 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
-	"pinyon/internal/pipeline/internal/coverage"
 	"pinyon/internal/remark"
 )
 
@@ -167,7 +166,7 @@ func (s *stream) resultForWhole(c *windowCheck) *pipeline.Result {
 	s.addRemarks(c)
 	if c.Kind == spec.Consistent && !s.writeTookEffect && s.writesWereTried {
 		verdict.DropRemarks(remark.NothingChanged.Is)
-		verdict.AddRemarks(coverage.WarningOfNoWrites("no write was acknowledged or seen"))
+		verdict.AddRemarks(remark.WarningOfNoChange(remark.NoWrites, "no write was acknowledged or seen"))
 	}
 	c.Report.Tested = nil
 	return s.withAssumptions(c.Result)

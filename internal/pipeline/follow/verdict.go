@@ -38,9 +38,8 @@ func (s *stream) handleProblems(ctx context.Context, problems []problem) (r *pip
 		case p.part.Kind == spec.Unknown:
 			s.giveUp(p.keys, p.part.Reason) // a later check would run out of its budget as well
 		case s.inGracePeriod(p):
-		case why != "" && p.needsGuess && p.Guess.Used().Doubt() != "": // the guess is doubtful, so no explanation
-			s.notifyOfPossibleViolation(why)
-		case why != "" && p.needsGuess && reportedGuess && !s.KeepGoing:
+		case why != "" && p.needsGuess && p.Guess.Used().Doubt() != "", // the guess is doubtful, so no explanation
+			why != "" && p.needsGuess && reportedGuess && !s.KeepGoing:
 			s.notifyOfPossibleViolation(why)
 		case why != "":
 			reportedGuess = reportedGuess || p.needsGuess
@@ -227,10 +226,8 @@ func (s *stream) skipViolation(keys []*keyState, c *windowCheck, explanation *an
 	k := keys[0]
 	v := c.Report.Subject.View
 	skipUntil := s.counterexampleEnd(c, explanation)
-	// The end of the round resets recheckedOps for these keys.
-	s.violatedKeys = append(s.violatedKeys, k)
-	k.recheckedOps += v.N
-	if k.recheckedOps >= maxRecheckedOps {
+	s.recheckedOps[k] += v.N
+	if s.recheckedOps[k] >= maxRecheckedOps {
 		skipUntil = s.greatestProgress()
 	}
 	readLines := map[linePos]bool{} // the call and the completion of each read

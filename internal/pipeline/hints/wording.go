@@ -59,15 +59,13 @@ func (c *Candidate) MeasuringNotice() string {
 // the condition of KeysWithHintedRead into words.
 func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
 	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
-	var lack string
+	lack := "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
 	switch {
 	case oracle.Name == "applied-index":
 		lack = "no key has both a completed write with an integer index and a completed read with an integer applied"
 	case oracle.AllKeys:
 		lack = "no key has both a completed write and a completed read with usable hints (it reads " +
 			strings.Join(oracle.Hints, ", ") + ")"
-	default:
-		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
 	}
 	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s", c.Oracle, lack)
 	if unknown := algo.Minus(Ordering(hints), oracle.Hints); len(unknown) > 0 {

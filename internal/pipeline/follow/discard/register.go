@@ -31,7 +31,6 @@ import (
 // register is an object whose model says which values its operations read and write.
 type register struct {
 	object
-	tokens     spec.Tokens
 	linearized []int32 // Key.Linearization, without the pending updates that it does not need
 	updates    []int32 // the updates of linearized; the rank of an update is its index here
 	guardRanks []int32 // the ranks of the completed updates; a guard is known by its index here
@@ -53,9 +52,9 @@ const (
 
 // newRegister ranks the updates of o, and indexes them by the value that they write.
 func newRegister(o object) *register {
-	r := &register{object: o, tokens: o.capabilities.Tokens, startToken: -1, clocks: o.clocksOfKey()}
+	r := &register{object: o, startToken: -1, clocks: o.clocksOfKey()}
 	if !o.UnknownStart {
-		r.startToken = r.tokens.Held(r.startState())
+		r.startToken = r.capabilities.Tokens.Held(r.startState())
 	}
 	// The key nil stands for a withheld write whose value is not known.
 	_, r.hasUnknownWrite = o.WithheldValues[nil]
@@ -183,7 +182,7 @@ func (r *register) canSkipUpdate(following []int32, written, held int32) bool {
 // read may do so without needing one particular value (Observes), as a refused compare-and-set does.
 func (r *register) requiredToken(x int32) (token int32, dependsOnState bool) {
 	if r.view.Read[x] {
-		return r.readToken[x], r.readToken[x] >= 0 || r.tokens.Observes(x)
+		return r.readToken[x], r.readToken[x] >= 0 || r.capabilities.Tokens.Observes(x)
 	}
 	return r.readToken[x], !r.IsBlindWrite(x)
 }
@@ -298,7 +297,7 @@ func (r *register) oldestNeededRank(guards *guardTable, x int32) int {
 	// After a clean cut, the key starts with the model's initial value again. If x read that value, its guard must
 	// stay, or x could be explained by the new start.
 	switch {
-	case token != r.tokens.Held(r.initialState()):
+	case token != r.capabilities.Tokens.Held(r.initialState()):
 		return oldest
 	case guard < 0:
 		return fromStart

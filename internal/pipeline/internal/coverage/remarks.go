@@ -103,18 +103,14 @@ func (p pass) noteNoWrites() (isCut bool) {
 		}
 		switch n := effects.New(p.ctx, all, p.Raw).CountPendingWrites(); {
 		case n == 1:
-			p.Verdict.AddRemarks(WarningOfNoWrites("the only write was neither acknowledged nor seen"))
+			p.Verdict.AddRemarks(remark.WarningOfNoChange(remark.NoWrites, "the only write was neither acknowledged nor seen"))
 		case n > 1:
-			p.Verdict.AddRemarks(WarningOfNoWrites(fmt.Sprintf("none of the %d writes was acknowledged or seen", n)))
+			brief := fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
+			p.Verdict.AddRemarks(remark.WarningOfNoChange(remark.NoWrites, brief))
 		}
 		return nil
 	})
 	return errors.Is(err, spec.ErrInterrupted)
-}
-
-// WarningOfNoWrites returns the warning that writes were tried in vain. brief says so.
-func WarningOfNoWrites(brief string) spec.Remark {
-	return remark.WarningOfNoChange(remark.NoWrites, brief)
 }
 
 // noteErrors returns a notice for each operation of which most calls ended in an error.
