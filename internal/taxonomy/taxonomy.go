@@ -23,8 +23,6 @@ type Kind struct {
 	// Is recognizes an anomaly of transactions; the first row that matches counts. It is nil for an
 	// anomaly of single operations.
 	Is func(s txn.Shape) bool
-	// By documents how an anomaly of single operations is recognized.
-	By Method
 	// Finding is the word that an analysis reports for this anomaly, if that differs from Name. An
 	// analysis is a model that needs no level, such as set-full.
 	Finding string
@@ -33,21 +31,6 @@ type Kind struct {
 // AnyLevel is the Breaks of an anomaly that every level forbids, since no order of the operations
 // explains it.
 const AnyLevel = "any"
-
-// Method says how an anomaly of single operations is recognized.
-type Method string
-
-// The methods. Package consistency/anomaly applies them.
-const (
-	Values    Method = "values"    // by finding the writes of the value that was read
-	Paths     Method = "paths"     // by a path of hard order and of reads from writes
-	Replay    Method = "replay"    // by trying which change to the counterexample makes a result right
-	Losses    Method = "losses"    // by finding the last result that shows each element
-	Hints     Method = "hints"     // by comparing the order of the hints with itself or with other order
-	Revisions Method = "revisions" // by the store's own count of its writes
-	Analysis  Method = "analysis"  // by an analysis
-	Default   Method = "default"   // by the failure of all other methods
-)
 
 // Of returns the kind of an anomaly that was found in a check of transactions at the strength
 // checked. The last row matches every shape. If a cycle rests on hard order, a suffix of the Code

@@ -18,8 +18,6 @@ func TestRowsAreWellFormed(t *testing.T) {
 		switch {
 		case seen[id]:
 			t.Errorf("%s has two rows", k.Name)
-		case (k.Is != nil) == (k.By != ""):
-			t.Errorf("%s needs either Is or By", k.Name)
 		case k.Is != nil && txn.LevelNamed(k.Breaks) == nil, err != nil && k.Breaks != taxonomy.AnyLevel:
 			t.Errorf("%s breaks %q, which is no level for it", k.Name, k.Breaks)
 		case !strings.HasSuffix(k.Meaning, ".") || strings.Contains(k.Meaning, ". "):
