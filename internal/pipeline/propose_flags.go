@@ -156,9 +156,7 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	if _, isRegistered := definitions.Models.Registered()[model.Name]; isRegistered || model.Text != "" {
 		given.Custom = &model
 	}
-	for _, oracle := range o.Definitions.Oracles {
-		given.Hints = append(given.Hints, oracle.Hints...)
-	}
+	given.Hints = definitions.HintsOf(o.Definitions.Oracles)
 	drafts, err := log.Drafts(given)
 	if err != nil {
 		return propose.Draft{}, err

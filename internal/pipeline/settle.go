@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/remark"
 )
 
@@ -19,8 +19,10 @@ func Settle(r *Result, policy remark.Policy) error {
 	if question != nil {
 		return fail(r, errs.Malformedf("%s: %w", r.Report.Path, question))
 	}
-	if settled == spec.Unknown && v.Kind == spec.Consistent {
-		withholdPass(v)
+	if settled == spec.Unknown && v.Kind == spec.Consistent { // the model was not probed
+		cut := v.Remarks[slices.IndexFunc(v.Remarks, remark.ModelNotProbed.Is)]
+		advice := "a complete check needs the probe; to accept a pass without it, add --allow " + cut.Code
+		reconsider.WithholdVerdict(v, "no violation was found, but "+cut.Brief, advice, cut.About)
 	}
 	v.Kind = settled
 	r.Kind = settled
@@ -34,21 +36,4 @@ func fail(r *Result, err error) error {
 	r.Report.Verdict = nil
 	r.Report.Err = errs.Classify(err)
 	return r.Report.Err
-}
-
-// withholdPass makes each key of v unknown that has passed, because its model was not probed.
-func withholdPass(v *spec.Verdict) {
-	cut := v.Remarks[slices.IndexFunc(v.Remarks, remark.ModelNotProbed.Is)]
-	v.Parts = algo.Map(v.Parts, func(p spec.Part) spec.Part {
-		if p.Kind != spec.Consistent || p.Skipped {
-			return p
-		}
-		return spec.Part{
-			Kind:   spec.Unknown,
-			Reason: "no violation was found, but " + cut.Brief,
-			Advice: "a complete check needs the probe; to accept a pass without it, add --allow " + cut.Code,
-			Budget: cut.About,
-			Key:    p.Key, Ops: p.Ops, Engine: p.Engine, States: p.States, Plan: p.Plan, Elapsed: p.Elapsed,
-		}
-	})
 }

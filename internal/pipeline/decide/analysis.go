@@ -24,8 +24,9 @@ func (c *Check) Analyse(a models.Analysis) error {
 	input := c.Input
 	o := c.Options
 	rep := &c.Report
-	if flag := settings.ByAnalysis.RefusedFlag(o); flag != "" {
-		return errs.Usagef("%s cannot be used here: model %s is %s", flag, c.Definitions.Model.Name, settings.ByAnalysis.Name)
+	kind := settings.ByAnalysis
+	if flag := kind.RefusedFlag(o); flag != "" {
+		return errs.Usagef("%s cannot be used here: model %s is %s", flag, c.Definitions.Model.Name, kind.Name)
 	}
 	s, result, err := limitToKey(o, a).Bind(input.Raw, o.WithBudget(input.DecodingOptions()))
 	if err != nil {

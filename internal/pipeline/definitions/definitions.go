@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -18,6 +19,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
@@ -140,7 +142,8 @@ var (
 // the choices.
 func lookupModel(name string) (models.Entry, error) {
 	if strings.HasPrefix(name, ProgramPrefix) {
-		return models.Entry{}, notRunning(name)
+		return models.Entry{}, fmt.Errorf("the model %q is a program, and a name cannot start one; "+
+			"give its command line with --model-command", name)
 	}
 	if a, err := models.LookupAnalysis(name); err == nil {
 		return a.Entry(), nil
@@ -248,6 +251,11 @@ func OracleName(o order.Oracle) string {
 		return o.Name + "," + strings.Join(o.Settings, ",")
 	}
 	return o.Name + ":" + strings.Join(o.Settings, ",")
+}
+
+// HintsOf returns the names of the hints that the oracles read.
+func HintsOf(oracles []order.Oracle) []string {
+	return slices.Concat(algo.Map(oracles, func(o order.Oracle) []string { return o.Hints })...)
 }
 
 // OracleSource is the YAML of an oracle, or "" if it is built in or registered. Such an oracle has its name as its

@@ -5,7 +5,6 @@ package definitions
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -80,10 +79,4 @@ func (d *Set) Settle(err error) error {
 			"in the description of %s (see docs/reference/model-programs.md)", d.Model.Name)
 	}
 	return err
-}
-
-// notRunning returns the error for the name of a program that nobody has started.
-func notRunning(name string) error {
-	return fmt.Errorf("the model %q is a program, and a name cannot start one; give its command line with "+
-		"--model-command", name)
 }

@@ -252,10 +252,9 @@ func (d *dryRun) listUnusedHints() {
 	converges := func(rule models.Rule) bool { return rule.Model.Traits.Workload.Converging }
 	judgesFinalReads := set.Level.IsEventual() || set.Model.Traits.Workload.Converging ||
 		slices.ContainsFunc(set.Model.Rules, converges)
-	wordsOfLevel := definitions.WordsOf(set.Level)
+	used := slices.Concat(definitions.WordsOf(set.Level), definitions.HintsOf(set.Oracles))
 	unused := slices.DeleteFunc(history.NewView(d.Input.Raw).Hints.Names(), func(name string) bool {
-		return name == "final" && judgesFinalReads || slices.Contains(wordsOfLevel, name) ||
-			slices.ContainsFunc(set.Oracles, func(o order.Oracle) bool { return slices.Contains(o.Hints, name) })
+		return name == "final" && judgesFinalReads || slices.Contains(used, name)
 	})
 	if len(unused) == 0 {
 		return

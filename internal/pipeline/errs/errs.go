@@ -50,11 +50,9 @@ func Unreadable(err error) error {
 
 // Classify gives the errors of other packages their class.
 func Classify(err error) error {
-	var done *classed
-	var malformed *history.Error
 	switch {
-	case errors.As(err, &done):
-	case errors.As(err, &malformed), errors.Is(err, oracles.ErrOwn), modelStopped(err):
+	case errors.As(err, new(*classed)): // it has its class already
+	case errors.As(err, new(*history.Error)), errors.Is(err, oracles.ErrOwn), modelStopped(err):
 		return &classed{ErrMalformed, err}
 	case errors.Is(err, spec.ErrCannotTell), errors.Is(err, consistency.ErrOptions), errors.Is(err, views.ErrModel), errors.Is(err, consistency.ErrLearns),
 		errors.Is(err, models.ErrNeedsInitial), errors.Is(err, consistency.ErrNoConvergence):

@@ -33,8 +33,10 @@ func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options) {
 		// Nobody has asked for an inferred oracle, and reads that still match several writes get a warning of their own.
 		excuse(r.Report.Verdict, func(w spec.Remark) bool { return w.Weight == spec.Unchecked && w.Clause.IsOfOracle() })
 		r.Warn(r.Guess.Warnings()...)
-		if r.Report.Verdict.Kind == spec.Consistent {
-			dropNoticeOfNoHints(r)
+		// If a remark about the guess says why no hints were used, the check's own notice would only repeat the news.
+		saysWhy := len(r.Guess.Warnings()) > 0 || remark.InferredOracle.In(r.Report.Notices())
+		if saysWhy && r.Report.Verdict.Kind == spec.Consistent {
+			r.Report.Verdict.DropRemarks(remark.NoHintsUsed.Is)
 		}
 	}
 	if r.Report.Verdict.Kind == spec.Consistent {
@@ -105,14 +107,6 @@ func NoteRepeatedValues(rep *report.Input) {
 		"Pinyon assumed the newest write, so it may have missed stale reads. Write unique values, or record "+
 		"positions in the store's log as the hints index (on writes) and applied (on reads). "+
 		"If a table has them, name their columns in --map, as in hint.index=COLUMN")
-}
-
-// dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the
-// guess already says why. Otherwise the user would read the same news twice.
-func dropNoticeOfNoHints(r *decide.Result) {
-	if len(r.Guess.Warnings()) > 0 || remark.InferredOracle.In(r.Report.Notices()) {
-		r.Report.Verdict.DropRemarks(remark.NoHintsUsed.Is)
-	}
 }
 
 // hasBoundedClass reports whether a level per operation holds some read to max-staleness.
@@ -213,10 +207,7 @@ func MissingHints(r *decide.Result) (warnings []spec.Remark) {
 		return nil
 	}
 	recorded := r.Report.Subject.View.Hints
-	unused := hints.Ordering(recorded)
-	for _, oracle := range r.Report.CheckedOracles {
-		unused = algo.Minus(unused, oracle.Hints)
-	}
+	unused := algo.Minus(hints.Ordering(recorded), definitions.HintsOf(r.Report.CheckedOracles))
 	for _, oracle := range r.Report.CheckedOracles {
 		for _, name := range oracle.Hints {
 			if recorded[name] != nil || len(unused) == 0 {

@@ -87,7 +87,8 @@ func (s *stream) checkWindow(ctx context.Context, w *window, final bool) (checks
 		case err == nil && (!restarted || c.plainSubject.Separable):
 			// The new operations may show that discarded ones were interpreted wrongly.
 			if why := s.whyMisread(c); why != "" {
-				return nil, errs.Located(s.title, readingChangedError(why))
+				undecided := fmt.Errorf("undecided: %s; %w", why, errReadingChanged)
+				return nil, errs.Located(s.title, errs.In(context.Canceled, undecided)) // exits like an unknown verdict
 			}
 			checks = append(checks, c)
 			// Record whether any write took effect, since a pass without one means little.

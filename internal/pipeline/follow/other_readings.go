@@ -32,12 +32,6 @@ const (
 	maxSampleCopies = 8
 )
 
-// noteDiscarded records that a completed operation of the key with the name f is discarded.
-func (c *cutState) noteDiscarded(f string) {
-	// The undo log may share the list, so it must not grow in place.
-	c.discardedNames = algo.AppendNew(slices.Clip(c.discardedNames), f)
-}
-
 // restsOn reports whether the reading r is about operations of the key that were discarded.
 func (c *cutState) restsOn(r reconsider.AnswerReading) bool {
 	return slices.ContainsFunc(r.Operations, func(f string) bool { return slices.Contains(c.discardedNames, f) })

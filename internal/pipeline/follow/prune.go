@@ -247,7 +247,8 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 	k.guessed = k.guessed || cut.Guessed
 	for _, x := range cut.Drop {
 		if !p.view.Info[x] {
-			k.noteDiscarded(p.view.FName[p.view.F[x]])
+			// The undo log may share the list, so it must not grow in place.
+			k.discardedNames = algo.AppendNew(slices.Clip(k.discardedNames), p.view.FName[p.view.F[x]])
 		}
 		if p.view.Info[x] && k.guessed && !p.isPendingRead(x) {
 			p.window.markPending(p.check.windowOp(x), toConsumed, p.expires(x))

@@ -15,9 +15,7 @@ package follow
 // stream takes them back and checks them again. If they are gone for good, the result is unknown.
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -25,7 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/models"
 )
 
@@ -37,12 +35,6 @@ const maxSamples = 1000
 
 // errReadingChanged marks the error of a stream whose later lines change how discarded ones are read.
 var errReadingChanged = errors.New("check the finished history without --follow")
-
-// readingChangedError returns an error that wraps errReadingChanged. Its class, context.Canceled, gives it the
-// exit status of an unknown verdict.
-func readingChangedError(why string) error {
-	return errs.In(context.Canceled, fmt.Errorf("undecided: %s; %w", why, errReadingChanged))
-}
 
 // opShape is what the rules for reading a history look at: everything but the particular values.
 type opShape struct {
@@ -219,10 +211,7 @@ func (s *stream) meaningsOfSamples(header history.Header) (meanings map[int64]st
 // or among the others. history.AdoptHints is what renames a hint such as meta.revision to the name that an oracle
 // wants.
 func hintsStandAlone(ops []rawOp, oracles []order.Oracle) bool {
-	var wanted []string
-	for _, oracle := range oracles {
-		wanted = append(wanted, oracle.Hints...)
-	}
+	wanted := definitions.HintsOf(oracles)
 	found := func(h *history.Raw, i int) map[string]history.Value {
 		values := map[string]history.Value{}
 		for _, hint := range h.Op(i).Hints {

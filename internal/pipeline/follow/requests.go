@@ -11,8 +11,10 @@ package follow
 // was discarded without an answer is checked from its own call on, which is enough for a pass.
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -106,7 +108,9 @@ func (s *stream) admitRequests(w *window) (late []lateOp, err error) {
 	}
 	// The other half of the memory is for the window.
 	if s.requests.bytes() > s.windowOptions.Engine.MaxMemory/2 {
-		return nil, errs.Located(s.title, outOfMemoryError(phrase.Count(len(s.requests.all), "request id")))
+		ids := phrase.Count(len(s.requests.all), "request id")
+		undecided := fmt.Errorf("undecided: too little memory for %s; raise --max-memory", ids)
+		return nil, errs.Located(s.title, errs.In(context.Canceled, undecided)) // exits like an unknown verdict
 	}
 	return late, nil
 }

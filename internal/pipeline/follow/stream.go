@@ -323,12 +323,6 @@ func (s *stream) outOfMemory() bool {
 	return s.windowBytes()+s.requests.bytes() > s.windowOptions.Engine.MaxMemory
 }
 
-// outOfMemoryError ends a stream that has no room for what it must remember. It has the exit status of an unknown
-// verdict.
-func outOfMemoryError(what string) error {
-	return errs.In(context.Canceled, fmt.Errorf("undecided: too little memory for %s; raise --max-memory", what))
-}
-
 // assume records something that the verdict rests on, beyond the history. The result shows it as a notice.
 func (s *stream) assume(what string) {
 	s.totals.Assumptions = algo.AppendNew(s.totals.Assumptions, what)

@@ -47,7 +47,7 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 	used := map[[2]string]bool{} // the operation and the result of each statement that was applied
 	saysDuplicate := map[int]bool{}
 	remarks.timeouts = map[int64]bool{}
-	losses := newLosses(h)
+	losses := &losses{h: h, isFound: map[string]bool{}, first: map[[2]string]string{}}
 	for i := 0; rewrites && i < h.Len(); i++ {
 		about := byName[h.F(i)]
 		if len(about) == 0 {

@@ -18,10 +18,6 @@ type losses struct {
 	first   map[[2]string]string // by operation and meaning, what was discarded of the first such result
 }
 
-func newLosses(h *history.Raw) *losses {
-	return &losses{h: h, isFound: map[string]bool{}, first: map[[2]string]string{}}
-}
-
 // note looks at operation i, which returned result before it was rewritten. s is the statement that was applied, or
 // nil. about has all statements about the operation.
 func (l *losses) note(i int, result history.Value, s *guessed.Statement, about guessed.Answers) {

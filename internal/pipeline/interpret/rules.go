@@ -253,11 +253,7 @@ func (input *Input) DecodingOptions() models.Options {
 // AdoptHints gives the hints of the history the names that the oracles read, where the file has them under another
 // spelling or inside a nested field. The notices say what was renamed.
 func (input *Input) AdoptHints(oracles []order.Oracle) (notices []string) {
-	var wanted []string
-	for _, o := range oracles {
-		wanted = append(wanted, o.Hints...)
-	}
-	return history.AdoptHints(input.Raw, wanted)
+	return history.AdoptHints(input.Raw, definitions.HintsOf(oracles))
 }
 
 // DropRefusals makes failed operations of the conditional writes that the store answered with a refusal, if the user

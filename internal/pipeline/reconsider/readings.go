@@ -77,12 +77,11 @@ func (a answer) changesOfBasis(bases ...guessed.Basis) (changes []change) {
 		if !slices.Contains(bases, other.basis) {
 			continue
 		}
-		c := other.change(a)
-		if len(changes) == maxCombinations {
-			c.failure = errTooManyReadings
-			return append(changes, c)
+		changes = append(changes, other.change(a))
+		if len(changes) > maxCombinations {
+			changes[maxCombinations].failure = errTooManyReadings
+			break
 		}
-		changes = append(changes, c)
 	}
 	return changes
 }

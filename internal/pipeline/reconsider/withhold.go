@@ -30,12 +30,20 @@ func (a answer) withhold(condition, advice, ranOut string) answer {
 		reason += "; in a check of that, " + budget.Reason(ranOut)
 	}
 	v := new(*first)
-	v.Kind = spec.Unknown
+	WithholdVerdict(v, reason, advice, ranOut)
 	v.DropRemarks(func(r spec.Remark) bool {
 		return r.Weight != spec.Notice && !remark.KindOf(r.Code).Verdicts.Include(spec.Unknown)
 	})
+	a.Report.Verdict = v
+	a.IsWithheld = true
+	return a
+}
+
+// WithholdVerdict makes v unknown, together with the checked parts that have its verdict. The other arguments become
+// their Reason, Advice and Budget.
+func WithholdVerdict(v *spec.Verdict, reason, advice, ranOut string) {
 	v.Parts = algo.Map(v.Parts, func(p spec.Part) spec.Part {
-		if p.Kind != first.Kind || p.Skipped {
+		if p.Kind != v.Kind || p.Skipped {
 			return p
 		}
 		return spec.Part{
@@ -43,9 +51,7 @@ func (a answer) withhold(condition, advice, ranOut string) answer {
 			Key: p.Key, Ops: p.Ops, Engine: p.Engine, States: p.States, Plan: p.Plan, Elapsed: p.Elapsed,
 		}
 	})
-	a.Report.Verdict = v
-	a.IsWithheld = true
-	return a
+	v.Kind = spec.Unknown
 }
 
 // LimitThatRanOut returns the limit that has left a part of v undecided, or "". Time and memory come before states,

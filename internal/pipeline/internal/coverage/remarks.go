@@ -101,11 +101,11 @@ func (p pass) noteNoWrites() (isCut bool) {
 				return err
 			}
 		}
-		switch n := effects.New(p.ctx, all, p.Raw).CountPendingWrites(); {
-		case n == 1:
-			p.Verdict.AddRemarks(remark.WarningOfNoChange(remark.NoWrites, "the only write was neither acknowledged nor seen"))
-		case n > 1:
-			brief := fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
+		if n := effects.New(p.ctx, all, p.Raw).CountPendingWrites(); n > 0 {
+			brief := "the only write was neither acknowledged nor seen"
+			if n > 1 {
+				brief = fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
+			}
 			p.Verdict.AddRemarks(remark.WarningOfNoChange(remark.NoWrites, brief))
 		}
 		return nil

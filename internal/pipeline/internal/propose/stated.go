@@ -114,9 +114,7 @@ func (t *table) takeStatedColumns() error {
 
 // takeUnused accounts for the columns that the user has declared unused in the rows of one operation.
 func (t *table) takeUnused(op *operation) {
-	for _, column := range t.stated.words("unused." + op.name) {
-		op.taken[column] = true
-	}
+	maps.Copy(op.taken, algo.Set(t.stated.words("unused."+op.name)))
 }
 
 // setStatedRoles gives the operations the columns that the user has named. An assignment for all operations applies

@@ -20,12 +20,12 @@
 
 - rule: No command is proposed if two readings give different verdicts.
   file: propose_flags.go
-  old: 'case kind != verdict:'
-  new: 'case kind != verdict && false:'
+  old: 'case fails != chosenFails:'
+  new: 'case fails != chosenFails && false:'
   test: TestNoProposalLeavesOutWhatItCannotCheck
 
 - rule: No command is proposed that passes by leaving something unchecked.
   file: propose_flags.go
-  old: 'kind != spec.Violation && draft.MayHide != nil'
+  old: '!fails && draft.MayHide != nil'
   new: 'false && draft.MayHide != nil'
   test: TestNoProposalLeavesOutWhatItCannotCheck
