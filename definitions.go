@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/gomodel"
 	"pinyon/internal/modelprogram"
 	"pinyon/internal/pipeline/definitions"
@@ -292,12 +293,7 @@ func (p *readOnlyProbe) try(a, b int32, answer Ordering) {
 // addComparison adds to rules the order that compare gives to the operations that have the named hints.
 func addComparison(v *history.View, rules *order.Rules, reader *gomodel.OperationReader, hintNames []string,
 	compare func(a, b int32) Ordering) error {
-	lacking := 0
-	for op := range int32(v.N) {
-		if !v.Info[op] && !reader.HasHints(op) {
-			lacking++
-		}
-	}
+	lacking := algo.Count(v.Positions(), func(op int32) bool { return !v.Info[op] && !reader.HasHints(op) })
 	if lacking > 0 {
 		rules.Notice("its hints (%s) are missing on %d of the completed operations, which it does not order",
 			strings.Join(hintNames, ", "), lacking)

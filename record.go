@@ -117,9 +117,4 @@ func (c Client[In, Out]) Hint(name string, value int64) { c.log.Hint(name, value
 
 // Failed marks the error of an operation that certainly had no effect, such as a
 // refused connection. A timeout is not such an error. Failed(nil) is nil.
-func Failed(err error) error {
-	if err == nil {
-		return nil
-	}
-	return recorder.NoEffect(err)
-}
+func Failed(err error) error { return recorder.NoEffect(err) }

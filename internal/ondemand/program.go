@@ -5,6 +5,7 @@ package ondemand
 // values. So a step that was taken before costs one lookup for each key, and no text.
 
 import (
+	"cmp"
 	"encoding/json"
 	"iter"
 	"slices"
@@ -200,11 +201,8 @@ func (p *Program) question(values Values, op int32, at place) Question {
 	}
 	state := []byte{'{'}
 	for _, key := range keys {
-		text, exists := p.Table.Value(values(key)).(string)
-		if exists {
-			state = appendMember(state, p.Table.Name(key), text)
-		} else if !at.needsAll {
-			state = appendMember(state, p.Table.Name(key), "null")
+		if text, exists := p.Table.Value(values(key)).(string); exists || !at.needsAll {
+			state = appendMember(state, p.Table.Name(key), cmp.Or(text, "null"))
 		}
 	}
 	return Question{Op: op, State: string(append(state, '}')), HasAll: at.needsAll}

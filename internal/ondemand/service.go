@@ -83,9 +83,6 @@ func (s *Service) After(state int32, changes []Change) int32 {
 }
 
 // StatesAfter returns the numbers of the states to which an operation can lead.
-func (s *Service) StatesAfter(state, op int32) (next []int32) {
-	for _, changes := range s.Step(s.ValuesIn(state), op).Next {
-		next = append(next, s.After(state, changes))
-	}
-	return next
+func (s *Service) StatesAfter(state, op int32) []int32 {
+	return algo.Map(s.Step(s.ValuesIn(state), op).Next, func(changes []Change) int32 { return s.After(state, changes) })
 }

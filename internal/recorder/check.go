@@ -246,7 +246,8 @@ func (r *Test) report() {
 		// save writes the history and the HTML report under dir, and returns lines with their paths and with the
 		// command that checks the history again.
 		dir := artifactDir(r.t)
-		outsideBubble(func() { text = explain(result) + r.save(dir, result, "recheck", r.id.replayCommand) })
+		command := func(path string) string { return r.id.command(replayVariable, path) }
+		outsideBubble(func() { text = explain(result) + r.save(dir, result, "recheck", command) })
 		r.t.Errorf("%s%s", lead, text)
 	}
 }

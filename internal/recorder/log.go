@@ -307,8 +307,13 @@ func (l *opLog[In, Out]) history(ops []loggedOp[In, Out]) *history.Of[In, Out] {
 	return h
 }
 
-// NoEffect marks the error of an operation that certainly had no effect.
-func NoEffect(err error) error { return noEffect{err} }
+// NoEffect marks the error of an operation that certainly had no effect. NoEffect(nil) is nil.
+func NoEffect(err error) error {
+	if err == nil {
+		return nil
+	}
+	return noEffect{err}
+}
 
 type noEffect struct{ error }
 

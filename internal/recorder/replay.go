@@ -74,9 +74,6 @@ func (id recorderID) isSourceOf(source string) bool {
 		source == (recorderID{test: strings.Join(slices.Delete(names, 1, 2), "/"), n: id.n}).String()
 }
 
-// replayCommand is the command that checks the history at path again.
-func (id recorderID) replayCommand(path string) string { return id.command(replayVariable, path) }
-
 // command returns the shell command that runs only this test, with the same build tags and race detector, and with
 // an environment variable set.
 func (id recorderID) command(variable, value string) string {

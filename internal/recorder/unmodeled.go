@@ -14,10 +14,7 @@ import (
 // offered says whether the object has such an action.
 func BackgroundKind(offered bool, action func(object any) error) StepKind {
 	step := SingleCall(Op{F: "background", Unmodeled: true}, func(object any) (history.Value, error) {
-		if err := action(object); err != nil {
-			return history.Absent, NoEffect(err)
-		}
-		return history.Absent, nil
+		return history.Absent, NoEffect(action(object))
 	})
 	return StepKind{Name: "Background", Implemented: offered, Generate: func(*Generator) Step { return step }}
 }

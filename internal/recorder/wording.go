@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
@@ -63,18 +62,6 @@ func callResultText(method string, op *Op, out history.Value) string {
 	return callText(method, op) + " = " + out.Label()
 }
 
-// callAt returns the call of f that corresponds to operation x of the checker's View. If the model has split a
-// call by key, x may be one of its parts.
-func (f *failure) callAt(s *spec.Subject, x int32) (op loggedOp[*Op, result], ok bool) {
-	// Origin gives the event numbers of an operation in the view.
-	origin, _ := s.Origin(x)
-	i := slices.IndexFunc(f.calls, func(op loggedOp[*Op, result]) bool { return op.callSeq == origin.Seq })
-	if i < 0 {
-		return op, false
-	}
-	return f.calls[i], true
-}
-
 // useMethodNames makes the explanation and the HTML report of a violation name the user's methods. It replaces the
 // functions by which the subject writes an operation with its result (Text) and without (CallText). The saved
 // history keeps the model's names, so that the command can read it.
@@ -85,10 +72,13 @@ func (f *failure) useMethodNames() {
 	}
 	renamed := func(modelText func(int32) string, withResult bool) func(int32) string {
 		return func(x int32) string {
-			op, ok := f.callAt(s, x)
-			if !ok {
+			// Origin gives the event numbers of x. If the model has split a call by key, its parts all have those.
+			origin, _ := s.Origin(x)
+			at := slices.IndexFunc(f.calls, func(op loggedOp[*Op, result]) bool { return op.callSeq == origin.Seq })
+			if at < 0 {
 				return modelText(x)
 			}
+			op := f.calls[at]
 			switch method := f.methodOf(op); {
 			case op.in.F == "txn":
 				return method + ": " + strings.TrimPrefix(modelText(x), "txn ")
