@@ -240,10 +240,7 @@ func compareWithPasses(finding *report.SweepFinding, passed []*harness.CaseResul
 // describeApplied lists faults in the order of their first appearance, as in "compact (3 times), kill".
 func describeApplied(applied []string) string {
 	var parts []string
-	for i, fault := range applied {
-		if slices.Contains(applied[:i], fault) {
-			continue
-		}
+	for _, fault := range algo.AppendNew(nil, applied...) {
 		if n := algo.Count(applied, func(other string) bool { return other == fault }); n > 1 {
 			fault += fmt.Sprintf(" (%d times)", n)
 		}

@@ -317,8 +317,8 @@ type setting struct {
 // list returns all settings, always in the same order.
 func (s sweepSettings) list() []setting {
 	return []setting{
-		{flag: "duration", value: unlessDrawn(s.Duration, s.DrawsDuration)},
-		{flag: "rate", value: unlessDrawn(s.Rate, s.DrawsRate)},
+		{flag: "duration", value: unsetIf(s.DrawsDuration, s.Duration)},
+		{flag: "rate", value: unsetIf(s.DrawsRate, s.Rate)},
 		{flag: "mix", value: orUnset(s.Mix)},
 		{flag: "require", value: orUnset(s.Require)},
 		{flag: "allow", value: orUnset(s.Allow)},
@@ -409,9 +409,9 @@ func (s *recordedSweeps) settingsInEffect() []string {
 	return settings.flags()
 }
 
-// unlessDrawn returns value, or the word "unset" if the runs draw their own.
-func unlessDrawn(value any, drawn bool) any {
-	if drawn {
+// unsetIf returns the word "unset" if the condition holds, and otherwise value.
+func unsetIf(condition bool, value any) any {
+	if condition {
 		return "unset"
 	}
 	return value
@@ -420,8 +420,5 @@ func unlessDrawn(value any, drawn bool) any {
 // orUnset returns value, or the word "unset" for a zero value, which stands for a flag that was not given.
 func orUnset[T comparable](value T) any {
 	var zero T
-	if value == zero {
-		return "unset"
-	}
-	return value
+	return unsetIf(value == zero, value)
 }

@@ -24,9 +24,6 @@ import (
 // adaptersDir is the subdirectory of Pinyon's repository that holds the adapters' module.
 const adaptersDir = "kvstores/adapters"
 
-// adaptersModule is the path of that Go module.
-var adaptersModule = modulePath(adaptersDir)
-
 // builtAdapters maps the source directory of each adapter that this process has built to the path of its program. A
 // sweep of swarm resolves its store for every run, and must neither pay for a build nor change adapters meanwhile.
 var builtAdapters sync.Map
@@ -73,7 +70,7 @@ func findAdapter(ctx context.Context, console *cli.Console, store catalog.Store)
 		return program, nil
 	}
 	return "", fmt.Errorf("the %s adapter was not found; %s", store.Name,
-		adapterInstallAdvice(adaptersModule, cli.Version, name))
+		adapterInstallAdvice(modulePath(adaptersDir), cli.Version, name))
 }
 
 // adapterInstallAdvice says how to install the adapter called name that matches this version of Pinyon. module

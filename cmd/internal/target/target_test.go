@@ -16,7 +16,7 @@ import (
 // The clone that pinyon runs in comes before the one that it was built from.
 func TestAdaptersComeFromTheCloneAtHand(t *testing.T) {
 	source := filepath.Join(t.TempDir(), adaptersDir)
-	if err := os.CopyFS(source, fstest.MapFS{"go.mod": {Data: []byte("module " + adaptersModule)}, "deep/down/file": {}}); err != nil {
+	if err := os.CopyFS(source, fstest.MapFS{"go.mod": {Data: []byte("module " + modulePath(adaptersDir))}, "deep/down/file": {}}); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(filepath.Join(source, "deep", "down"))

@@ -76,16 +76,19 @@ func (s *Subhistory) proofOfDisagreement(ops []int32) *spec.Proof {
 	return q.placed.disagreement(s.Rules(), ops, text)
 }
 
+// PositionText returns the hints that give op its exact position, such as "version 3".
+func PositionText(hard []order.Source, op int32) string {
+	for i := range hard {
+		if hard[i].HasPosition(op) {
+			return hard[i].Positions.Describe(op)
+		}
+	}
+	return "no position"
+}
+
 // disagreement returns the proof that a leader and some of its followers do not fit one state.
 func (p *placement) disagreement(r *order.Rules, ops []int32, text func(int32) string) *spec.Proof {
-	positionOf := func(op int32) string {
-		for i := range r.Hard {
-			if r.Hard[i].HasPosition(op) {
-				return r.Hard[i].Positions.Describe(op)
-			}
-		}
-		return "no position"
-	}
+	positionOf := func(op int32) string { return PositionText(r.Hard, op) }
 	withPosition := func(op int32) string { return fmt.Sprintf("%s (%s)", text(op), positionOf(op)) }
 	all := phrase.And(phrase.Each(ops, withPosition))
 	finding := &spec.Finding{Name: taxonomy.Disagreement, Text: all + " did not see the same state. " +

@@ -73,9 +73,7 @@ func (m *Machine) Steps(state, op int32) (next []int32) {
 	m.countIfNew(m.ops[op], step, values)
 	for _, changes := range step.Next {
 		changes = slices.DeleteFunc(slices.Clone(changes), func(c ondemand.Change) bool { return !isInState(c.Key) })
-		if after := m.Service.After(state, changes); !slices.Contains(next, after) {
-			next = append(next, after)
-		}
+		next = algo.AppendNew(next, m.Service.After(state, changes))
 	}
 	return next
 }

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/consistency/internal/question"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -27,6 +28,7 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 	f := e.Findings[i]
 	earlier := f.Ops[len(f.Ops)-2]
 	read := f.Ops[len(f.Ops)-1]
+	position := func(op int32) string { return question.PositionText(e.Hard, op) }
 	s := story.New(e, f.Anomaly, read, algo.SortedFunc(f.Ops, e.ByCall)...)
 	if e.Core = e.Closure(f.Ops); len(e.Core.Ops) > cores.MaxOps {
 		e.Core.Ops = e.Core.Seeds // the positions show it without the writes of the values
@@ -34,7 +36,7 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 	e.SupportOracles()
 	if s.Name == taxonomy.Disagreement {
 		s.Context = []string{"Whatever position a write got, the reads of one position all see it, or none does."}
-		s.Conclusion = fmt.Sprintf("But %s and %s both have %s.", s.Ref(earlier), s.Ref(read), positionText(e, read))
+		s.Conclusion = fmt.Sprintf("But %s and %s both have %s.", s.Ref(earlier), s.Ref(read), position(read))
 		return s
 	}
 	if _, hasPromise := e.Case.Level.PromiseOf(e.View, read); hasPromise { // the title must say which part was broken
@@ -43,29 +45,19 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 	client := e.Client(read)
 	s.Links = []story.Link{story.SessionLink(earlier, read, client)}
 	s.Context = []string{fmt.Sprintf("%s ran %s at %s, and then %s at %s.",
-		client, s.Ref(earlier), positionText(e, earlier), s.Ref(read), positionText(e, read))}
+		client, s.Ref(earlier), position(earlier), s.Ref(read), position(read))}
 	switch missed := f.Ops[0]; {
 	case missed != earlier:
 		s.Conclusion = fmt.Sprintf("So %s missed %s at %s, which its client had already seen.",
-			s.Ref(read), s.Ref(missed), positionText(e, missed))
+			s.Ref(read), s.Ref(missed), position(missed))
 	case e.View.Read[earlier]:
 		s.Conclusion = fmt.Sprintf("So %s saw an older state than its client had already seen.", s.Ref(read))
 	default:
 		s.Conclusion = fmt.Sprintf("So %s saw a state from before its client's own write.", s.Ref(read))
 	}
 	back := story.Closing(read, f.Ops[0], fmt.Sprintf("but %s has %s, and %s has %s",
-		wording.FromName, positionText(e, read), wording.ToName, positionText(e, f.Ops[0])))
+		wording.FromName, position(read), wording.ToName, position(f.Ops[0])))
 	back.Source = scope.Hinted
 	s.Links = append(s.Links, back)
 	return s
-}
-
-// positionText returns the hints that give op its exact position, such as "version 3".
-func positionText(e *cores.Explorer, op int32) string {
-	for i := range e.Hard {
-		if e.Hard[i].HasPosition(op) {
-			return e.Hard[i].Positions.Describe(op)
-		}
-	}
-	return "no position"
 }
