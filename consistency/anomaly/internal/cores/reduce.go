@@ -77,6 +77,11 @@ func (e *Explorer) kindOf(c Core) spec.Kind {
 // Allowed reports whether v is a pass, even a vacuous one.
 func Allowed(v *spec.Verdict) bool { return v.Kind == spec.Consistent || v.Kind == spec.Vacuous }
 
+// AllowsWithout reports whether c is a pass, even a vacuous one, without a set of its operations.
+func (e *Explorer) AllowsWithout(c Core, set ...int32) bool {
+	return Allowed(e.Check(Core{Ops: opset.Without(c.Ops, set), InFlight: c.InFlight}))
+}
+
 // Reduce finds a small core: seeds that suffice, then the earliest return at
 // which they do, then as few of the seeds before it as possible.
 func (e *Explorer) Reduce() {

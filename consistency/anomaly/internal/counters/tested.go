@@ -36,7 +36,7 @@ func Tested(r *replayed.Replay) *story.Story {
 			case at < 0:
 			case areAll(repair.Twice) && r.Fits(r.States[at+1], r.Order[at:]...):
 				return r.AppliedTwice(u)
-			case isLost && r.MustShow(u) && r.PassesWithout(u):
+			case isLost && r.MustShow(u) && e.AllowsWithout(e.Core, u):
 				return r.Missing(taxonomy.LostUpdate, []int32{u}, u, "missed that update")
 			}
 		}
@@ -113,6 +113,5 @@ func staysMissing(r *replayed.Replay, u int32) bool {
 	overlapping := algo.Count(later, func(y int32) bool { return !e.Precedes(r.Culprit, y) })
 	final := later[min(len(later), overlapping+enough)-1]
 	c := e.Cut(e.Closure(reads[:slices.Index(reads, final)+1]))
-	return !opset.Has(c.Ops, r.Culprit) && e.Check(c).Kind == spec.Violation &&
-		cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, []int32{u}), InFlight: c.InFlight}))
+	return !opset.Has(c.Ops, r.Culprit) && e.Check(c).Kind == spec.Violation && e.AllowsWithout(c, u)
 }

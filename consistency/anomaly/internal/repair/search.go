@@ -308,10 +308,7 @@ func (s *search) byLikelihood(a, b int32) int {
 		return cmp.Compare(uint32(s.place[a]), uint32(s.place[b])) // -1 becomes the greatest
 	}
 	if d.isRead(a) != d.isRead(b) {
-		if d.isRead(a) {
-			return -1
-		}
-		return 1
+		return algo.OneIf(d.isRead(b)) - algo.OneIf(d.isRead(a))
 	}
 	if likely := d.LikelyPlace; likely != nil && likely[a] != likely[b] {
 		return cmp.Compare(uint32(likely[a]), uint32(likely[b]))

@@ -61,8 +61,7 @@ func (r *Replay) Named() *story.Story {
 			c := cores.Core{Ops: opset.Union(keep, more), Seeds: []int32{r.Culprit}, IsTrimmed: true}
 			in := func(y int32) bool { return opset.Has(c.Ops, y) }
 			c.InFlight = algo.Filter(base.InFlight, in)
-			same := r.whyAfter(algo.Filter(linearization, in)) == why && e.Violates(c) &&
-				cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, c.Seeds), InFlight: c.InFlight}))
+			same := r.whyAfter(algo.Filter(linearization, in)) == why && e.Violates(c) && e.AllowsWithout(c, r.Culprit)
 			if same {
 				e.Core = c
 			}

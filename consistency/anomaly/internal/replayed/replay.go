@@ -179,10 +179,7 @@ func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
 	enough := func(more []int32) bool {
 		c := cores.Core{Ops: opset.Union(kept, more), Seeds: base.Seeds, IsTrimmed: true}
 		c.InFlight = algo.Filter(base.InFlight, func(y int32) bool { return opset.Has(c.Ops, y) })
-		repaired := func(drop []int32) bool {
-			return cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, drop), InFlight: c.InFlight}))
-		}
-		same := repaired(missed) && repaired([]int32{r.Culprit}) && e.Violates(c)
+		same := e.AllowsWithout(c, missed...) && e.AllowsWithout(c, r.Culprit) && e.Violates(c)
 		if same {
 			e.Core = c
 		}
@@ -202,10 +199,4 @@ func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
 // MustShow reports whether u is an update whose effect the culprit had to see.
 func (r *Replay) MustShow(u int32) bool {
 	return r.Explorer.IsUpdate(u) && r.Explorer.Certain(u) && r.Explorer.Precedes(u, r.Culprit)
-}
-
-// PassesWithout reports whether the core is no violation without one of its operations.
-func (r *Replay) PassesWithout(lost int32) bool {
-	e := r.Explorer
-	return cores.Allowed(e.Check(cores.Core{Ops: opset.Without(e.Core.Ops, []int32{lost}), InFlight: e.Core.InFlight}))
 }

@@ -151,7 +151,7 @@ func (r *Replay) MissedUpdate() int32 {
 	isHopeless := r.Explorer.UntilHopeless()
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
 	for _, u := range slices.Backward(r.lastSeen(algo.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
-		if !isHopeless() && !r.keepsItsPlace(u) && r.PassesWithout(u) {
+		if !isHopeless() && !r.keepsItsPlace(u) && r.Explorer.AllowsWithout(r.Explorer.Core, u) {
 			return u
 		}
 	}

@@ -47,7 +47,7 @@ func WithLaterReads(s *story.Story) *story.Story {
 	suspect := suspectedRead(e)
 	// A cause that explains only some results is no rival to a read replica that explains all.
 	isRival := func(c story.Cause) bool {
-		return c.Kind != "wrong-result" && (c.ExplainsAll || !isAtReadReplica(e, suspect))
+		return c.Kind != "wrong-result" && (c.ExplainsAll || !atReadReplica(e)(suspect))
 	}
 	if suspect < 0 || slices.ContainsFunc(s.Causes, isRival) {
 		return nil
@@ -281,8 +281,7 @@ func (l *lateRead) isForbidden(lag history.Lag) bool {
 // isNeeded reports whether the pool, which has the order o at a level, violates it without a write that a read missed.
 func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
 	e := o.e
-	isReplica := readReplicas(e)
-	atReplica := func(x int32) bool { return isReplica[e.View.NodeName[e.View.Node[x]]] }
+	atReplica := atReadReplica(e)
 	// A node that takes writes may lose one that was seen, as in a failover. So an earlier read counts only if both reads
 	// were at replicas.
 	isNoEvidence := func(x int32) bool { return !o.isBefore(read, x) && !(atReplica(x) && atReplica(read)) }
@@ -290,12 +289,8 @@ func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
 	return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
 }
 
-func isAtReadReplica(e *cores.Explorer, read int32) bool {
-	return readReplicas(e)[e.View.NodeName[e.View.Node[read]]]
-}
-
-// readReplicas returns the set of the named nodes that got reads, but no write of any key.
-func readReplicas(e *cores.Explorer) map[string]bool {
+// atReadReplica returns a test of whether an operation went to a named node that got reads, but no write of any key.
+func atReadReplica(e *cores.Explorer) func(x int32) bool {
 	v := e.Case.Subject.View
 	gotRead := make([]bool, len(v.NodeName))
 	gotWrite := make([]bool, len(v.NodeName))
@@ -309,5 +304,5 @@ func readReplicas(e *cores.Explorer) map[string]bool {
 			replicas[name] = true
 		}
 	}
-	return replicas
+	return func(x int32) bool { return replicas[e.View.NodeName[e.View.Node[x]]] }
 }
