@@ -16,7 +16,6 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/internal/phrase"
@@ -151,26 +150,7 @@ func (a *app) describeTarget(ctx context.Context, program string) error {
 	}
 	c := t.Claim()
 	a.Print("%s\n\n", c.Name)
-	a.printClaim(adapter.Claim{
-		Model:        c.Model,
-		Level:        c.Level,
-		Oracles:      c.Oracles,
-		Ops:          c.Ops,
-		Options:      c.Options,
-		FailoverMS:   c.Failover.Milliseconds(),
-		AllowCrashes: c.AllowCrashes,
-
-		RecoverMS:        c.RecoverWithin.Milliseconds(),
-		AllowUnavailable: c.AllowUnavailable,
-		PrimaryOnly:      c.PrimaryOnly,
-		Converges:        c.Converges,
-		Durable:          c.Durable,
-		LosesWrites:      c.LosesWrites,
-		MovingClients:    c.MovingClients,
-		Sessions:         c.Sessions,
-		Actions:          c.Actions,
-		Survives:         phrase.Each(c.Survives, func(kind faultnet.Kind) string { return string(kind) }),
-	}, workloadsRow(c.Workloads))
+	a.printClaim(c.Claim, workloadsRow(c.Workloads))
 	return t.(harness.Closer).Close()
 }
 
