@@ -7,7 +7,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 
@@ -73,9 +72,7 @@ func (a *app) printFaults(list faultList, asJSON bool) error {
 		list.print(a.Console)
 		return nil
 	}
-	encoder := json.NewEncoder(a.Stdout)
-	encoder.SetIndent("", "  ")
-	return cli.Unwritten(encoder.Encode(list))
+	return cli.Unwritten(cli.WriteJSON(a.Stdout, list))
 }
 
 // faultCatalog lists what exists, whatever the store.

@@ -7,7 +7,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -144,9 +143,7 @@ func (a *app) simulate(name string, f *simulateFlags) error {
 		return err
 	}
 	if f.json {
-		encoder := json.NewEncoder(a.Stdout)
-		encoder.SetIndent("", "  ")
-		err = encoder.Encode(result)
+		err = cli.WriteJSON(a.Stdout, result)
 	} else {
 		_, err = fmt.Fprintln(a.Stdout, result)
 	}

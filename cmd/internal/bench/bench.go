@@ -68,7 +68,7 @@ func Run(
 	if err != nil {
 		return err
 	}
-	defer runner.close()
+	defer os.RemoveAll(runner.folder)
 	suites := algo.Map(plan, func(cases []benchCase) string { return cases[0].suite })
 	if withHints {
 		suites = append(suites, HintsSuite)
@@ -109,18 +109,14 @@ func finalStatus(console *cli.Console, opts *Options, wrong, unmeasured int) err
 		console.Say("interrupted; %s not measured", cli.CountWithVerb(unmeasured, "case"))
 	}
 	switch {
-	case wrong == 1:
-		return &cli.Status{
-			Code: cli.ExitViolation,
-			Err: fmt.Errorf(
-				"1 verdict was wrong or differed from the other checker's; the history is kept in %s", opts.Out),
+	case wrong > 0:
+		kept := "the histories are kept"
+		if wrong == 1 {
+			kept = "the history is kept"
 		}
-	case wrong > 1:
-		return &cli.Status{
-			Code: cli.ExitViolation,
-			Err: fmt.Errorf("%d verdicts were wrong or differed from the other checker's; "+
-				"the histories are kept in %s", wrong, opts.Out),
-		}
+		err := fmt.Errorf("%s wrong or differed from the other checker's; %s in %s",
+			cli.CountWithVerb(wrong, "verdict"), kept, opts.Out)
+		return &cli.Status{Code: cli.ExitViolation, Err: err}
 	case unmeasured > 0:
 		return &cli.Status{Code: cli.ExitUnknown}
 	}

@@ -67,8 +67,6 @@ func ownProgram() (string, error) {
 	return os.Executable()
 }
 
-func (r *runner) close() { os.RemoveAll(r.folder) }
-
 // suite runs cases one after the other, and says as each is done. After an
 // interrupt the rows are those of the cases that were measured whole.
 func (r *runner) suite(ctx context.Context, cases []benchCase) (rows []benchRow, err error) {

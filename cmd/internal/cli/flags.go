@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/engine/history/suggest"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/settings"
@@ -142,6 +143,11 @@ func ParsePairs(flag string, list []string) (map[string]string, error) {
 		m[name] = value
 	}
 	return m, nil
+}
+
+// FormatPairs is the inverse of ParsePairs. It sorts the pairs by name.
+func FormatPairs(m map[string]string) []string {
+	return algo.Map(algo.SortedKeys(m), func(name string) string { return name + "=" + m[name] })
 }
 
 // SplitCommand splits a command line, such as the value of --target, into words at unquoted spaces. Outside

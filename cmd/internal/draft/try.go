@@ -29,7 +29,7 @@ func Try(o order.Oracle, v *history.View) (string, error) {
 	// maxPairs.
 	pairs := findConcurrentPairs(v, o.AllKeys, maxPairs)
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s; %s\n", countNoun(v.N, "operation"), pairs)
+	fmt.Fprintf(&b, "%s; %s\n", phrase.Counted(v.N, "operation", "operations"), pairs)
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "rule\toperations with its hints\tconcurrent pairs ordered")
 	var hard []order.Source // of all rules
@@ -61,11 +61,8 @@ func describeEffect(r *order.Rules, pairs *concurrentPairs) string {
 		text = pairs.describeOrdered(r.Soft) + ", soft"
 	}
 	if r.Findings != nil {
-		text += ", violated " + countNoun(len(r.Findings), "time")
+		text += ", violated " + phrase.Counted(len(r.Findings), "time", "times")
 		text = strings.TrimPrefix(text, "-, ") // the dash stands only in an otherwise empty cell
 	}
 	return text
 }
-
-// countNoun writes a number with a noun whose plural ends in s.
-func countNoun(n int, noun string) string { return phrase.Counted(n, noun, noun+"s") }

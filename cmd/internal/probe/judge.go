@@ -72,13 +72,12 @@ func (p *probe) judge(name, level string, paths ...string) Finding {
 			f.Detail = fmt.Sprintf("the check reached no verdict within %v", checkTimeLimit)
 		case pinyon.Vacuous:
 			f.State = Untested
-			f.Detail = cmp.Or(phrase.Join(r.Report.Verdict.Warnings(), ", and ", briefOf), "no result could have been wrong")
+			briefs := phrase.Join(r.Report.Verdict.Warnings(), ", and ", func(w spec.Remark) string { return w.Brief })
+			f.Detail = cmp.Or(briefs, "no result could have been wrong")
 		}
 	}
 	return f
 }
-
-func briefOf(warning spec.Remark) string { return warning.Brief }
 
 // recordViolation marks f as broken by the violation r, and writes the counterexample and the HTML report. It
 // returns false if an interrupt or an error kept it from writing and rechecking the counterexample.

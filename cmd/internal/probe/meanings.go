@@ -4,6 +4,7 @@ package probe
 // Finding.Meaning and into the notes of a report. The other guarantees have theirs beside their tests.
 
 import (
+	"cmp"
 	"fmt"
 
 	"pinyon/internal/phrase"
@@ -30,10 +31,7 @@ var levelMeanings = map[string]string{
 
 // meaningOfLevel returns a clause that says what a level guarantees.
 func meaningOfLevel(level string) string {
-	if meaning, ok := levelMeanings[level]; ok {
-		return meaning
-	}
-	return fmt.Sprintf("the operations satisfy the level %s, which pinyon levels defines", level)
+	return cmp.Or(levelMeanings[level], "the operations satisfy the level "+level+", which pinyon levels defines")
 }
 
 // meaningOfRequirement returns a clause for what follows "=" in a --require: a level, or the code of an anomaly.

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon"
+	"pinyon/cmd/internal/cli"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/internal/algo"
@@ -243,9 +243,7 @@ func (r *Report) Outcome() report.Outcome {
 
 // WriteJSON writes the report as one document.
 func (r *Report) WriteJSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(struct {
+	return cli.WriteJSON(w, struct {
 		Pinyon  string `json:"pinyon"`
 		Version int    `json:"version"`
 		Verdict string `json:"verdict"`

@@ -133,31 +133,16 @@ func (f *Flags) config() (c harness.Config, err error) {
 			return c, err
 		}
 	}
-	c = harness.Config{
-		Nodes:        f.Nodes,
-		Clients:      f.Clients,
-		Keys:         f.Keys,
-		Values:       f.values,
-		Duration:     f.Duration,
-		Ops:          f.ops,
-		Rate:         f.Rate,
-		Think:        f.think,
-		Timeout:      f.Timeout,
-		Seed:         f.seed,
-		Model:        f.Model,
-		Level:        f.Level,
-		Oracles:      f.Oracles,
-		Online:       f.Online,
-		StrictFsync:  f.StrictFsync,
-		AllowCrashes: f.AllowCrashes,
-
-		RecoverWithin:    f.RecoverWithin,
-		PendingExpires:   f.PendingExpires,
-		AllowUnavailable: f.AllowUnavailable,
-		Converge:         f.Converge,
-		Durable:          f.Durable,
-		MovingClients:    f.MovingClients,
-	}
+	c = f.CommonConfig()
+	c.Clients = f.Clients
+	c.Keys = f.Keys
+	c.Values = f.values
+	c.Ops = f.ops
+	c.Rate = f.Rate
+	c.Think = f.think
+	c.Seed = f.seed
+	c.Level = f.Level
+	c.Oracles = f.Oracles
 	if c.Upgrades, err = f.ResolveUpgrades(); err != nil {
 		return c, err
 	}

@@ -7,7 +7,6 @@ package run
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
@@ -39,9 +38,8 @@ func (f *Flags) validateRunningStore() error {
 	urls, endpoints, complete := site.Public()
 	f.urlRedacted = !complete
 	f.Nodes = cmp.Or(len(endpoints), len(urls)) // only S3 has --endpoint; for other stores, each URL is an endpoint
-	others := slices.DeleteFunc(f.givenFlags, func(flag string) bool {
-		return strings.HasPrefix(flag, "url=") || strings.HasPrefix(flag, "endpoint=")
-	})
+	others := slices.DeleteFunc(f.givenFlags, setsName("url"))
+	others = slices.DeleteFunc(others, setsName("endpoint"))
 	others = phrase.Each(others, redact.Strict) // a store option may hold a URL too
 	f.givenFlags = slices.Concat(prefixed("url=", urls), prefixed("endpoint=", endpoints), others)
 	return nil

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
+	"pinyon/harness"
 )
 
 // SharedFlags holds the flags that both commands have. Each field holds the flag of the same name.
@@ -101,6 +102,25 @@ func (f *SharedFlags) Add(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.Online, "online", false,
 		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
 	fs.DurationVar(&f.Budget, "budget", time.Minute, "time limit for the check of a run")
+}
+
+// CommonConfig returns the settings that both commands pass to the harness as they are.
+func (f *SharedFlags) CommonConfig() harness.Config {
+	return harness.Config{
+		Nodes:            f.Nodes,
+		Duration:         f.Duration,
+		Timeout:          f.Timeout,
+		Model:            f.Model,
+		Online:           f.Online,
+		StrictFsync:      f.StrictFsync,
+		AllowCrashes:     f.AllowCrashes,
+		RecoverWithin:    f.RecoverWithin,
+		PendingExpires:   f.PendingExpires,
+		AllowUnavailable: f.AllowUnavailable,
+		Converge:         f.Converge,
+		Durable:          f.Durable,
+		MovingClients:    f.MovingClients,
+	}
 }
 
 // ExtendHelp appends to the help of a shared flag what applies to only one command.

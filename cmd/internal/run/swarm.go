@@ -19,7 +19,6 @@ import (
 	"pinyon/cmd/internal/target"
 	"pinyon/faultnet"
 	"pinyon/harness"
-	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -80,15 +79,8 @@ func OpenDrawn(
 	ctx context.Context, console *cli.Console, store target.Selection, nodes int, drawn *harness.Draw,
 ) (harness.Target, error) {
 	store.Workload = cmp.Or(drawn.Workload, store.Workload)
-	store.StoreOptions = slices.Concat(store.StoreOptions, drawnOptions(drawn))
+	store.StoreOptions = slices.Concat(store.StoreOptions, cli.FormatPairs(drawn.Options))
 	return target.Open(ctx, console, store, cmp.Or(nodes, drawn.Nodes, DefaultNodes))
-}
-
-// drawnOptions returns the options that were drawn, each NAME=VALUE.
-func drawnOptions(drawn *harness.Draw) []string {
-	return phrase.Each(algo.SortedKeys(drawn.Options), func(name string) string {
-		return name + "=" + drawn.Options[name]
-	})
 }
 
 // drawnFlags returns the flags, each NAME=VALUE, that stand for what was drawn. drawn may be nil.
@@ -103,7 +95,7 @@ func drawnFlags(drawn *harness.Draw) (flags []string) {
 	}
 	add("faults", drawn.Faults)
 	add("workload", drawn.Workload)
-	flags = append(flags, prefixed("option=", drawnOptions(drawn))...)
+	flags = append(flags, prefixed("option=", cli.FormatPairs(drawn.Options))...)
 	add("nodes", drawn.Nodes)
 	add("clients", drawn.Clients)
 	add("keys", drawn.Keys)

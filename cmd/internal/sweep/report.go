@@ -12,10 +12,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"pinyon/cmd/internal/check"
@@ -148,9 +146,7 @@ func describeRun(r harness.CaseResult) report.SweepRun {
 		}
 	}
 	add("bug", r.Bug)
-	for _, name := range slices.Sorted(maps.Keys(r.Options)) {
-		variant = append(variant, name+"="+r.Options[name])
-	}
+	variant = append(variant, cli.FormatPairs(r.Options)...)
 	if r.Level != "" {
 		add("level", filepath.Base(r.Level))
 	}

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -49,9 +48,7 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	add("duration", cmp.Or(c.Duration, opts.Duration), true)
 	add("timeout", opts.Timeout, opts.Timeout != 0)
 	add("mix", opts.Mix, opts.Mix != "")
-	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
-		add("option", name+"="+c.Options[name], true)
-	}
+	addEach("option", cli.FormatPairs(c.Options))
 	add("level", c.Level, c.Level != "")
 	add("oracle", "none", c.Level != "" && opts.Oracles == nil) // in a sweep, --level turns off the claim's oracles
 	isOnlyProgram := opts.modelProgram != "" && !strings.Contains(opts.Model, "=")

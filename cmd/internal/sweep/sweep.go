@@ -62,7 +62,8 @@ func sweepHere(
 ) error {
 	total := len(cases) // for messages; 0 if the time limit decides
 	if opts.TimeLimit > 0 {
-		sortBySeed(cases)
+		// In this order, every store and profile has had its turn whenever the time is up.
+		slices.SortStableFunc(cases, func(a, b harness.Case) int { return cmp.Compare(a.Seed, b.Seed) })
 		total = 0
 	}
 	unlock, err := lockDir(ctx, console, opts.Out)
@@ -154,6 +155,13 @@ func (opts *Options) validateLoad() (err error) {
 
 // newCampaign configures the test harness for the runs of the sweep.
 func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
+	each := opts.CommonConfig()
+	each.Rate = cmp.Or(opts.Rate, math.Inf(1)) // to the harness, 0 would mean the store's default
+	each.Mix = opts.parsedMix
+	each.PrivateNetwork = opts.privateNetwork
+	each.Upgrades = opts.upgradePaths
+	each.Level = opts.stalenessLevel()
+	each.Oracles = opts.harnessOracles()
 	return &harness.Campaign{
 		Dir:          opts.Out,
 		Parallel:     opts.Parallel,
@@ -163,27 +171,7 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		Allow:        opts.Allow,
 		TimeLimit:    opts.TimeLimit,
 		ModelCommand: opts.modelProgram,
-		Each: harness.Config{
-			Duration:         opts.Duration,
-			Rate:             cmp.Or(opts.Rate, math.Inf(1)), // to the harness, 0 would mean the store's default
-			Mix:              opts.parsedMix,
-			Nodes:            opts.Nodes,
-			Timeout:          opts.Timeout,
-			Online:           opts.Online,
-			StrictFsync:      opts.StrictFsync,
-			AllowCrashes:     opts.AllowCrashes,
-			PrivateNetwork:   opts.privateNetwork,
-			Upgrades:         opts.upgradePaths,
-			RecoverWithin:    opts.RecoverWithin,
-			PendingExpires:   opts.PendingExpires,
-			AllowUnavailable: opts.AllowUnavailable,
-			Converge:         opts.Converge,
-			Durable:          opts.Durable,
-			MovingClients:    opts.MovingClients,
-			Model:            opts.Model,
-			Level:            opts.stalenessLevel(),
-			Oracles:          opts.harnessOracles(),
-		},
+		Each:         each,
 
 		Draw: func(ctx context.Context, c harness.Case) (*harness.Draw, error) { return opts.draw(ctx, console, c) },
 		Open: func(ctx context.Context, c harness.Case) (harness.Target, error) { return opts.opener(console, c)(ctx) },

@@ -4,7 +4,6 @@ package sweep
 // that it did not reach are not missing, so it removes them from its plan when it ends.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -82,11 +81,6 @@ func runnableInTime(
 	}
 	later = slices.DeleteFunc(later, func(c harness.Case) bool { return !testsSomething[cellOf(c)] })
 	return append(runnable, later...), nil
-}
-
-// sortBySeed orders cases so that every store and profile has had its turn whenever the time is up.
-func sortBySeed(cases []harness.Case) {
-	slices.SortStableFunc(cases, func(a, b harness.Case) int { return cmp.Compare(a.Seed, b.Seed) })
 }
 
 // dropUnreached removes from the plan in dir the cases without a result, and returns the rest. If the sweep was cut
