@@ -18,7 +18,7 @@ func Accepts(s *spec.Subject, level string) (*FilePattern, error) {
 	}
 	for _, process := range append([]string{""}, s.View.ProcessName...) {
 		for _, name := range append(l.patterns, spec.ThinAirRead) {
-			c := &weak{weakLevel: l, level: level, file: &File{}, subject: s, at: map[int64]int32{}}
+			c := &weak{weakLevel: l, level: level, checker: &checker{file: &File{}, subject: s, at: index{}}}
 			for i := range int32(s.View.N) {
 				c.at[s.ID(i)] = i
 			}

@@ -56,17 +56,6 @@ func (l weakLevel) readsOwnWrite(t *sights, write, read int32) bool {
 	return l.has(leveldef.WriteRead) && t.view.Read[read] && t.rival(write, read) && leveldef.Session(t.view, write, read)
 }
 
-// hintsChecker returns a checker whose level orders nothing, so that only the order from hints counts.
-func (c *weak) hintsChecker() *checker {
-	return &checker{
-		Definition: leveldef.Unordered(c.level),
-		file:       c.file,
-		subject:    c.subject,
-		extra:      c.extra,
-		at:         c.at,
-	}
-}
-
 // maxHinted is the longest history whose write order is checked against oracles, which
 // takes quadratic time.
 const maxHinted = 30_000
@@ -84,7 +73,7 @@ func (w *witness) obeysHints() error {
 	case w.extra == nil:
 		return nil
 	// An oracle has found hints that contradict each other whatever the order is.
-	case w.hintsChecker().contradicted(w.view.Positions()):
+	case w.contradicted(w.view.Positions()):
 		return errors.New("hints contradict each other, so no order is possible")
 	case len(all) > maxHinted:
 		return errManyHinted

@@ -93,19 +93,17 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bo
 	case s.View.Read == nil:
 		return Result{}, spec.ErrCannotTell
 	}
-	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], file: f, subject: s, extra: extra, at: indexOf(s)}
+	hints := &checker{Definition: leveldef.Unordered(f.Level), file: f, subject: s, extra: extra, at: indexOf(s)}
+	c := &weak{checker: hints, weakLevel: l, level: f.Level, part: &f.Parts[0]}
 	return f.exhaustWeak(s, extra, c.verdict()), nil
 }
 
 // weak is one run of checkWeak.
 type weak struct {
+	*checker // its level orders nothing, so that only the order from hints counts
 	weakLevel
-	level   string
-	part    *FilePart
-	file    *File
-	subject *spec.Subject
-	extra   func(a, b int32) bool // the order of the oracles; nil: there are none
-	at      index
+	level string
+	part  *FilePart
 }
 
 func (c *weak) verdict() Result {
@@ -121,7 +119,7 @@ func (c *weak) verdict() Result {
 	}
 	switch {
 	case kind == spec.Violation && c.extra != nil && len(p.Cycle)+len(p.Hints) > 0:
-		return c.hintsChecker().cycle(p, c.subject.View.Positions())
+		return c.cycle(p, c.subject.View.Positions())
 	case len(p.Order) > 0 || len(p.Cycle) > 0:
 		return refuse("level %s has no single order, but the subhistory has an order or a cycle", c.level)
 	case kind != spec.Consistent && len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0:

@@ -52,7 +52,7 @@ func (c *weak) consistent() error {
 	if c.promises != 0 {
 		return cmp.Or(w.arbitrated(), w.obeysHints())
 	}
-	if c.hintsChecker().contradicted(w.view.Positions()) {
+	if c.contradicted(w.view.Positions()) {
 		return errors.New("hints contradict each other, so no order is possible")
 	}
 	if err := w.causality(); err != nil {
