@@ -1,7 +1,7 @@
 package verify
 
 import (
-	"sort"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/internal/leveldef"
@@ -27,12 +27,7 @@ func (p *piece) newLag() *lag {
 	if !p.LimitsMisses(p.view) {
 		return l
 	}
-	for x := range int32(p.view.N) {
-		if p.view.MakesVersion(x) && !p.view.Info[x] {
-			l.left = append(l.left, x)
-		}
-	}
-	sort.SliceStable(l.left, func(i, j int) bool { return p.view.Ret[l.left[i]] < p.view.Ret[l.left[j]] })
+	l.left = slices.DeleteFunc(p.completedByReturn(), func(x int32) bool { return !p.view.MakesVersion(x) })
 	return l
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sort"
 
-	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/ondemand"
 )
@@ -47,14 +46,6 @@ func (m markedMachine) Step(state, op int32) (next int32, isLegal bool) {
 
 // Steps implements spec.Nondeterministic.
 func (m markedMachine) Steps(state, op int32) []int32 { return m.service.StatesAfter(state, op) }
-
-// serviceToReplay returns the keys of m if replayKeys applies, and otherwise nil.
-func (p *piece) serviceToReplay(m spec.Machine) *ondemand.Service {
-	if p.LogVersions > 0 {
-		return nil
-	}
-	return spec.ServiceOf(m)
-}
 
 // sessionPlaces expresses the pairs of OnConflict in which both are reads. It returns nil if the level has none.
 func (p *piece) sessionPlaces() []ondemand.SessionPlace {

@@ -98,9 +98,9 @@ func newWindow(p *piece) *window {
 	return w
 }
 
-func (w *window) completedByReturn() []int32 {
-	completed := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(op int32) bool { return w.view.Info[op] })
-	slices.SortStableFunc(completed, func(a, b int32) int { return cmp.Compare(w.view.Ret[a], w.view.Ret[b]) })
+func (p *piece) completedByReturn() []int32 {
+	completed := slices.DeleteFunc(slices.Clone(p.view.Positions()), func(op int32) bool { return p.view.Info[op] })
+	slices.SortStableFunc(completed, func(a, b int32) int { return cmp.Compare(p.view.Ret[a], p.view.Ret[b]) })
 	return completed
 }
 
@@ -258,10 +258,8 @@ func (w *window) addOpen(op int32) {
 
 // find returns nil unless op is open.
 func (w *window) find(op int32) *openOperation {
-	for _, o := range w.open {
-		if o.op == op {
-			return o
-		}
+	if i := slices.IndexFunc(w.open, func(o *openOperation) bool { return o.op == op }); i >= 0 {
+		return w.open[i]
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
+	"pinyon/internal/ondemand"
 )
 
 // Witness checks that order is a witness: that it shows the operations part of
@@ -145,7 +146,10 @@ func (p *piece) replay(placed []int32) error {
 	free := p.Free(p.view)
 	byKey := map[int32][][]int32{} // the possible pasts of a key: versions, newest last
 	lag := p.newLag()
-	service := p.serviceToReplay(m)
+	var service *ondemand.Service // the keys of m, if replayKeys applies
+	if p.LogVersions <= 0 {
+		service = spec.ServiceOf(m)
+	}
 	for _, x := range placed {
 		if limit, isLimited := p.MayMiss(p.view, x); isLimited && lag.missed(x) > limit {
 			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), lag.missed(x), limit+1)
