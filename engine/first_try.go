@@ -22,10 +22,7 @@ const firstTryStatesPerOp = 16
 func FirstTry(c Calls, b budget.Budget) (Result, context.Context) {
 	c.stepWork = b.StepWork()
 	s := newCallOrderSearch(c)
-	var res Result
-	if ranOut := b.Run(func() { res = s.run(b, pauseIfSlowerThan(firstTryStatesPerOp)) }); ranOut != "" {
-		res = s.result(spec.Unknown, ranOut)
-	}
+	res := s.runOutsidePlan(b, pauseIfSlowerThan(firstTryStatesPerOp))
 	return res, context.WithValue(b.Context(), firstTryKey{}, &sharedFirstTry{search: s})
 }
 
@@ -38,8 +35,11 @@ func ResumeFirstTry(ctx context.Context, b budget.Budget, steps int64) Result {
 		return *s.finalResult
 	}
 	limit := s.steps + steps
-	var res Result
-	pause := func(s *callOrderSearch) bool { return steps > 0 && s.steps > limit }
+	return s.runOutsidePlan(b, func(s *callOrderSearch) bool { return steps > 0 && s.steps > limit })
+}
+
+// runOutsidePlan is run, and returns a Result even if the budget interrupts a step.
+func (s *callOrderSearch) runOutsidePlan(b budget.Budget, pause func(*callOrderSearch) bool) (res Result) {
 	if ranOut := b.Run(func() { res = s.run(b, pause) }); ranOut != "" {
 		return s.result(spec.Unknown, ranOut)
 	}
