@@ -125,13 +125,16 @@ func (l *asyncLog) pair() (first *event, err error) {
 func (l *asyncLog) findCall(done *event, calls []int32) (int32, error) {
 	id := done.id()
 	key := done.key()
-	value := done.repeatedValue()
+	value := done.callValue()
+	// Only these values repeat that of the call. A result may equal the input of another call by chance.
+	isRepeated := opname.KindOf(done.f).Stores() || value.Kind() == history.KindArray || isMap(value.Literal())
 	for _, fits := range [...]func(call *event) bool{
 		func(call *event) bool { return call.f == done.f },
 		func(call *event) bool { return id != history.Absent && call.id() == id },
 		func(call *event) bool { return key != history.Absent && call.key() == key },
 		func(call *event) bool {
-			return value != history.Absent && call.callValue() != history.Null && fillsInNulls(call.callValue(), value)
+			called := call.callValue()
+			return isRepeated && value != history.Absent && called != history.Null && fillsInNulls(called, value)
 		},
 	} {
 		if len(calls) == 1 {
@@ -151,15 +154,6 @@ func (l *asyncLog) findCall(done *event, calls []int32) (int32, error) {
 		note(&l.firstAmbiguousLine, done.line)
 	}
 	return calls[0], nil
-}
-
-// repeatedValue returns the value of a completion if that can be expected to repeat the value of the call.
-// Otherwise it returns Absent, since a result may equal the input of another call by chance.
-func (ev *event) repeatedValue() history.Value {
-	if v := ev.callValue(); opname.KindOf(ev.f).Stores() || v.Kind() == history.KindArray || isMap(v.Literal()) {
-		return v
-	}
-	return history.Absent
 }
 
 // callValue returns the input of a call, or the field that a completion has in the same place. That is own.in if

@@ -208,9 +208,6 @@ func isChaosField(e entry) bool {
 // chaosAfterState reports whether the object behind the first is an event of
 // chaos: the first may be a state.
 func chaosAfterState(r *jsonRows) bool {
-	if r.next() != '{' {
-		return false
-	}
 	es, err := r.object()
 	hasAction := slices.ContainsFunc(es, func(e entry) bool { return e.key == "action" })
 	return err == nil && hasAction && slices.ContainsFunc(es, isChaosField)

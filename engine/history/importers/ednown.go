@@ -174,10 +174,7 @@ func (own *ownFields) output(byRule history.Literal) history.Literal {
 
 // hintPairs reads [[name value] ...].
 func hintPairs(v history.Value) ([]history.Hint, bool) {
-	pairs, ok := v.Elems()
-	if !ok || v.Kind() != history.KindArray {
-		return nil, false
-	}
+	pairs, _ := v.Elems()
 	var hints []history.Hint
 	for _, p := range pairs {
 		half := split(p.Literal())
@@ -187,7 +184,7 @@ func hintPairs(v history.Value) ([]history.Hint, bool) {
 		name, _ := half.key.Value().Str()
 		hints = setHint(hints, name, half.value.Value())
 	}
-	return hints, len(hints) == len(pairs)
+	return hints, v.Kind() == history.KindArray && len(hints) == len(pairs)
 }
 
 // headerMark opens the comment that WriteEDN puts first. Behind it stand the

@@ -32,15 +32,6 @@ func isKeyword(name string) bool {
 	return err == nil && v == history.Keyword(name)
 }
 
-// ednName writes a name, of an operation or a hint, as a keyword where one can
-// hold it and as a string elsewhere.
-func ednName(name string) string {
-	if isKeyword(name) {
-		return ":" + name
-	}
-	return ednString(name)
-}
-
 // ednError writes the text of an error: as it stands where it is an EDN value
 // that a log carried, such as :timed-out or [:precondition "no"], else as a
 // string.

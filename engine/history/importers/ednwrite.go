@@ -102,10 +102,14 @@ type ednWriter struct {
 	invoked   int64    // operations so far
 }
 
+// name writes the name of an operation or a hint, as a keyword where one can hold it and as a string elsewhere.
 func (e *ednWriter) name(s string) string {
 	n, ok := e.names[s]
 	if !ok {
-		n = ednName(s)
+		n = ":" + s
+		if !isKeyword(s) {
+			n = ednString(s)
+		}
 		e.names[s] = n
 	}
 	return n

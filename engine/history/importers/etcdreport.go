@@ -54,10 +54,8 @@ type etcdReader struct {
 // readEtcdReport reads the parts of a report, or one operations.json.
 func readEtcdReport(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	r := &etcdReader{src: src, x: newIntervals(src), one: src.parts == nil}
-	if r.one {
-		if err := src.objects(r.operation); err != nil {
-			return nil, err
-		}
+	if err := src.objects(r.operation); err != nil { // a source that has parts has no text of its own
+		return nil, err
 	}
 	for _, path := range src.parts {
 		var err error

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -166,10 +167,7 @@ func (e *entry) whole() (int64, bool) {
 	if k := e.value.Kind(); ok || k != history.KindDecimal && k != history.KindString {
 		return n, ok
 	}
-	text, isText := e.value.Str()
-	if !isText {
-		text = e.value.Text()
-	}
+	text := reading.Spelling(e.value)
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n, true
 	}
@@ -186,12 +184,7 @@ func (e *entry) val() history.Value {
 }
 
 // lit is val as a Literal.
-func (e *entry) lit() history.Literal {
-	if e.literal != "" {
-		return e.literal
-	}
-	return e.value.Literal()
-}
+func (e *entry) lit() history.Literal { return cmp.Or(e.literal, e.value.Literal()) }
 
 // errorText is what an :error says: a string without quotes, anything else as
 // it was written.

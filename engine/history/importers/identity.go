@@ -86,14 +86,10 @@ func objectWithout(v history.Value) (same, identity history.Value) {
 	if len(elems) != 3 {
 		return v, history.Absent
 	}
-	text, isText := elems[2].Str()
-	if _, hash, found := strings.Cut(text, "@"); isText && found && isHash(hash) {
+	text, _ := elems[2].Str()
+	_, hash, _ := strings.Cut(text, "@")
+	if hash != "" && len(hash) <= 8 && strings.Trim(hash, "0123456789abcdef") == "" { // a hash code as Java prints it
 		return v, elems[2]
 	}
 	return history.Tag(name, history.Array(slices.Delete(elems, 1, 2)...)), history.Absent
-}
-
-// isHash reports whether s is a hash code as Java prints it.
-func isHash(s string) bool {
-	return s != "" && len(s) <= 8 && strings.Trim(s, "0123456789abcdef") == ""
 }

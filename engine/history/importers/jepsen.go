@@ -25,20 +25,16 @@ func readEDN(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	}
 	h, err := buildStream(src, o, rep, func(emit func(*event) error) error {
 		f := &ednFile{src: src, r: newEDN(src.text), withKey: src.format == "porcupine-kv", emit: emit}
-		return f.locate(f.read())
+		err := f.read()
+		if syntax, ok := errors.AsType[*history.SyntaxError](err); ok { // it has an offset, but no line and column
+			return src.errorAt(syntax.Offset, "%s", syntax.Msg)
+		}
+		return err
 	})
 	if err == nil && src.exact {
 		h.Header = header
 	}
 	return h, err
-}
-
-// locate turns the offset of a syntax error into a line and a column.
-func (f *ednFile) locate(err error) error {
-	if syntax, ok := errors.AsType[*history.SyntaxError](err); ok {
-		return f.src.errorAt(syntax.Offset, "%s", syntax.Msg)
-	}
-	return err
 }
 
 func (f *ednFile) read() error {

@@ -22,10 +22,8 @@ import (
 //   - "offsets", only if op is pending: the offset of each send, or -1 if that is unknown.
 //   - "polled": for each partition, the last offset that was received.
 func kafkaHints(op *rawOp, called, done history.Literal, pending bool) {
-	hasKafkaSteps := func() bool {
-		return strings.Contains(string(done), `"send"`) || strings.Contains(string(done), `"poll"`)
-	}
-	if done == called || !strings.HasPrefix(string(done), "[[") || !hasKafkaSteps() {
+	hasStep := func(verb string) bool { return strings.Contains(string(done), verb) }
+	if done == called || !strings.HasPrefix(string(done), "[[") || !hasStep(`"send"`) && !hasStep(`"poll"`) {
 		return
 	}
 	calls, _ := called.Value().Elems()

@@ -229,11 +229,8 @@ func etcdEvent(ev *event, l *logLine) bool {
 	}
 	timedOut := ev.value.Value() == history.Keyword("timed-out")
 	scalar := ev.value.Kind() == history.KindInt
-	pair := ev.value.Kind() == history.KindArray
-	if pair {
-		elems, _ := ev.value.Value().Elems()
-		pair = len(elems) == 2 && elems[0].Kind() == history.KindInt && elems[1].Kind() == history.KindInt
-	}
+	p := split(ev.value)
+	pair := ev.value.Kind() == history.KindArray && p.key.Kind() == history.KindInt && p.value.Kind() == history.KindInt
 	switch ev.f {
 	case "read":
 		return ev.kind == evInvoke && ev.value == history.NullLiteral || ev.kind == evOK && (ev.value == history.NullLiteral || scalar) ||

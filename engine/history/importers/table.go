@@ -197,7 +197,9 @@ func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
 	}
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
-	r.warnOfFieldsBesideRows()
+	if names := r.src.besideRows; len(names) > 0 {
+		r.rep.warn("the fields beside the rows are not read (%s)", orNone(strings.Join(names, ", ")))
+	}
 }
 
 // warnOnce calls warn, unless it has already done so for this topic.
@@ -296,12 +298,6 @@ func (r *tableReader) checkNames(names []string) error {
 	return nil
 }
 
-// mayBeNowhere are the names whose columns JSON may leave out of every row: what
-// failed, on which node, request ids, and hints, of which an oracle says that it found none.
-func mayBeNowhere(name string) bool {
-	return name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
-}
-
 // checkSeen refuses a mapping to what no row has, as it is misspelt.
 func (r *tableReader) checkSeen() error {
 	for _, name := range algo.SortedKeys(r.m.columns) {
@@ -320,7 +316,10 @@ func (r *tableReader) checkSeen() error {
 		field, _, _ := strings.Cut(name, ".")
 		isName := field == "process" || field == "txn" || field == "key" && r.opts.StrictKeys
 		hasEnough := !isName && len(missing) < len(r.m.columns[name])
-		if !hasEnough && !mayBeNowhere(name) {
+		// JSON may leave out of every row what failed, on which node, request ids, and hints, of which an oracle says
+		// that it found none.
+		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
+		if !hasEnough && !mayBeNowhere {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
 		r.rep.warn("%s", text)

@@ -238,7 +238,12 @@ func (d *deriver) derive(row *tableRow) error {
 // deriveName sets row.name to the name of the operation in the file, followed by the options that f.NAME= maps.
 func (d *deriver) deriveName(row *tableRow) error {
 	if d.m.columns["statement"] != nil {
-		if err := d.splitStatement(row); err != nil {
+		statement, at, err := d.parseStatement(row)
+		if err != nil {
+			return err
+		}
+		row.statement = rowStatement{statement, at}
+		if err := d.splitParsed(row, statement, at); err != nil {
 			return err
 		}
 	}
@@ -342,17 +347,7 @@ func (d *deriver) parseStatement(row *tableRow) (logtext.Statement, cell, error)
 	return statement, text, nil
 }
 
-// splitStatement derives the operation, the key and the input from the statement of a row.
-func (d *deriver) splitStatement(row *tableRow) error {
-	statement, at, err := d.parseStatement(row)
-	if err != nil {
-		return err
-	}
-	row.statement = rowStatement{statement, at}
-	return d.splitParsed(row, statement, at)
-}
-
-// splitParsed is splitStatement for a statement that has been parsed from the cell at.
+// splitParsed derives the operation, the key and the input of a row from a statement that was parsed from the cell at.
 func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cell) error {
 	verb, key, literals, err := d.m.statements.schema.Split(statement)
 	if err != nil {

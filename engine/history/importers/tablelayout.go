@@ -49,13 +49,6 @@ func (r *jsonRows) enter(path []string) (others []string, err error) {
 	return others, nil
 }
 
-// warnOfFieldsBesideRows names the fields of the object around the rows, since nothing reads them.
-func (r *tableReader) warnOfFieldsBesideRows() {
-	if names := r.src.besideRows; len(names) > 0 {
-		r.rep.warn("the fields beside the rows are not read (%s)", orNone(strings.Join(names, ", ")))
-	}
-}
-
 // firstRow returns the table that starts after any blank lines and comments, without having read a row of it. The
 // separator is the first with which the first row has a number of cells that fits. If there is none, the table is nil.
 func (s *source) firstRow(fits func(cells int) bool) *csvTable {

@@ -87,7 +87,10 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 		mostDiffer := 2*len(algo.Set(numbers)) > len(filled) && len(filled) > 1
 		mayBeReplies := mostDiffer && uint64(greatest-least) < uint64(len(steps))
 		if mayBeReplies && opsByKey == nil {
-			opsByKey = groupByKey(h)
+			opsByKey = map[string][]int{}
+			for i := range h.Len() {
+				opsByKey[h.Key(i)] = append(opsByKey[h.Key(i)], i)
+			}
 		}
 		if mayBeReplies && !r.showsAmounts(h, opsByKey[h.Key(steps[0])], greatest+int64(len(steps)-len(filled))) {
 			f := h.F(filled[0])
@@ -104,15 +107,6 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 			f, amountNames[f][0], amountNames[f][1], h.Origins[unclear].Line)
 	}
 	return nil
-}
-
-// groupByKey returns the indexes of the operations on each key.
-func groupByKey(h *history.Raw) map[string][]int {
-	ops := map[string][]int{}
-	for i := range h.Len() {
-		ops[h.Key(i)] = append(ops[h.Key(i)], i)
-	}
-	return ops
 }
 
 // showsAmounts reports whether the cells of the increments among ops, the operations on one key, can be taken as

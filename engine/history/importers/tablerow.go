@@ -141,7 +141,10 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 				return t, nil
 			}
 			if n := countNamed(names); n > most || worst == nil && strings.TrimSpace(line) != "" {
-				worst, most = inLine(err, above+1), n
+				if e, ok := err.(*history.Error); ok {
+					e.Line = above + 1 // where the header stands
+				}
+				worst, most = err, n
 			}
 		}
 		at += len(line) + 1
@@ -173,14 +176,6 @@ func (s *source) hasColumns(wanted ...string) bool {
 
 // countNamed returns how many of the names of a header are not empty.
 func countNamed(names []string) int { return algo.Count(names, func(n string) bool { return n != "" }) }
-
-// inLine moves an error about the header to the line where it stands.
-func inLine(err error, line int) error {
-	if e, ok := err.(*history.Error); ok {
-		e.Line = line
-	}
-	return err
-}
 
 // tableAt reads the names of columns at an offset.
 func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {

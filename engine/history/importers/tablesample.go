@@ -92,7 +92,9 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		return nil
 	})
 	if err == errNoHeader {
-		if sample.Unnamed = src.unnamedCells(); sample.Unnamed != nil {
+		t := src.firstRow(func(cells int) bool { return cells >= minColumns })
+		if t != nil && src.csvRows(t, func(*tableRow) error { return nil }) == nil { // all rows have equally many cells
+			sample.Unnamed = t.names
 			return sample, nil
 		}
 	}
@@ -109,15 +111,6 @@ func ReadSample(path string, o Options) (*Sample, error) {
 const minColumns = 3
 
 var errNoHeader = errors.New("the file has no header")
-
-// unnamedCells returns the cells of the first row, if all rows have equally many. Otherwise it returns nil.
-func (s *source) unnamedCells() []string {
-	t := s.firstRow(func(cells int) bool { return cells >= minColumns })
-	if t == nil || s.csvRows(t, func(*tableRow) error { return nil }) != nil {
-		return nil
-	}
-	return t.names
-}
 
 // Time returns a cell as a time or a duration in nanoseconds, and whether it is one. A number counts in the unit given.
 // One so great that it stands for "never" gives history.Never.

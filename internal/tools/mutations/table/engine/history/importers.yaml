@@ -203,8 +203,8 @@
 
 - rule: A mapping to what no row has is refused.
   file: table.go
-  old: 'if !hasEnough && !mayBeNowhere(name) {'
-  new: 'if hasEnough && false {'
+  old: 'if !hasEnough && !mayBeNowhere {'
+  new: 'if hasEnough && mayBeNowhere && false {'
   test: TestTablesAreRefusedWithThePlaceAndTheMapping
 
 - rule: A refusal of one operation makes its answer false.
