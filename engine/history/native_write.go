@@ -154,7 +154,11 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 		b = appendField(b, "out", op.Out.Text())
 	}
 	b = appendString(b, "node", op.Node)
-	b = appendString(b, "error", nw.errorText(i, &op))
+	// A failed compare-and-set without an error would read back as refused by the store, whatever its origin says.
+	if op.Outcome == Fail && IsConditional(op.F) && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
+		op.Error = "no refusal was recorded"
+	}
+	b = appendString(b, "error", op.Error)
 	if nw.clock.lines {
 		op.Hints = nw.clock.withTimes(i)
 	}
@@ -175,16 +179,6 @@ func nameText(v Value) string {
 		v = String(v.Label())
 	}
 	return v.Text()
-}
-
-// errorText is the error of operation i. A failed compare-and-set without one
-// would read back as refused by the store, so where the origin says otherwise
-// it gets one.
-func (nw *nativeWriter) errorText(i int32, op *Op[Value, Value]) string {
-	if op.Outcome == Fail && IsConditional(op.F) && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
-		return "no refusal was recorded"
-	}
-	return op.Error
 }
 
 // appendHints writes the field "hints", where there is one to write.

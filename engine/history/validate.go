@@ -217,16 +217,12 @@ func (h *recording) sessions() error {
 			return h.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and give both the same client field%s",
 				h.processName(h.process.code[b]), h.at(call), h.Where(a), h.inFile("; if the client is asynchronous, use --async", ""))
 		case ret > call:
-			return h.Errorf(b, "process %s invokes this operation at %s, while its %s is in flight until %s; %s%s",
-				h.processName(h.process.code[b]), h.at(call), h.Where(a), h.at(ret), h.asyncAdvice(), h.stepAdvice(ret-call))
+			return h.Errorf(b, "process %s invokes this operation at %s, while its %s is in flight until %s; "+
+				"if the client is asynchronous, %s%s", h.processName(h.process.code[b]), h.at(call), h.Where(a),
+				h.at(ret), h.inFile("use --async", "give each concurrent call its own process"), h.stepAdvice(ret-call))
 		}
 	}
 	return nil
-}
-
-// asyncAdvice says how to record a client with several calls in flight.
-func (h *recording) asyncAdvice() string {
-	return "if the client is asynchronous, " + h.inFile("use --async", "give each concurrent call its own process")
 }
 
 // inFile chooses between advice for a file, where flags apply, and for a history built in Go.

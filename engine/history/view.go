@@ -135,16 +135,13 @@ func newView(about *About, c *calls) *View {
 	}
 	v.Call, v.Ret = v.Invoke, v.Return
 	if about.Order == ByLine {
-		v.orderByLine(&recording{about, c})
+		h := &recording{about, c}
+		v.Call, v.Ret = make([]int64, v.N), make([]int64, v.N)
+		for j, i := range v.Ops {
+			v.Call[j], v.Ret[j] = h.interval(int(i))
+		}
 	}
 	return v
-}
-
-func (v *View) orderByLine(h *recording) {
-	v.Call, v.Ret = make([]int64, v.N), make([]int64, v.N)
-	for j, i := range v.Ops {
-		v.Call[j], v.Ret[j] = h.interval(int(i))
-	}
 }
 
 // NoRealTime reports whether every call and return is at time 0, which is how a

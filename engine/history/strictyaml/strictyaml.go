@@ -79,18 +79,13 @@ func (f *File) Parse() (*Node, error) {
 		return nil, f.syntax(err)
 	}
 	if err := dec.Decode(&more); err == nil {
-		return nil, f.Errorf(more.Line, 0, "a second document begins here; a file holds %s", one(f.What))
+		_, noun, _ := strings.Cut(f.What, " ") // without its article
+		return nil, f.Errorf(more.Line, 0, "a second document begins here; a file holds one %s", noun)
 	} else if !errors.Is(err, io.EOF) {
 		return nil, f.syntax(err)
 	}
 	f.expansion = expansion{}
 	return f.convert(doc.Content[0])
-}
-
-// one turns "an oracle" into "one oracle".
-func one(what string) string {
-	_, noun, _ := strings.Cut(what, " ")
-	return "one " + noun
 }
 
 // QuoteHint says what a leading character does to an unquoted text.
