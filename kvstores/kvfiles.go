@@ -2,7 +2,6 @@ package kvstores
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -131,11 +130,7 @@ func (n *filesNode) applyImpatiently(ctx context.Context, r Request) Reply {
 }
 
 func (n *filesNode) Peer(ctx context.Context, _, kind string, body []byte) ([]byte, error) {
-	var r Request
-	if err := json.Unmarshal(body, &r); err != nil || kind != "do" {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	return marshal(n.Do(ctx, r)), nil
+	return servedIf(kind == "do", kind, body, func(r Request) (Reply, error) { return n.Do(ctx, r), nil })
 }
 
 func (n *filesNode) Close() error {

@@ -3,9 +3,7 @@ package kvstores
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 )
 
 func kvforward() Store {
@@ -65,14 +63,12 @@ func notForwarded(err error) Reply {
 }
 
 func (f *forwardNode) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
-	var r Request
-	if err := json.Unmarshal(body, &r); err != nil || kind != "do" {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	if f.ID != f.leader() {
-		return marshal(failed("not the leader")), nil
-	}
-	return marshal(f.book.do(r)), nil
+	return servedIf(kind == "do", kind, body, func(r Request) (Reply, error) {
+		if f.ID != f.leader() {
+			return failed("not the leader"), nil
+		}
+		return f.book.do(r), nil
+	})
 }
 
 func (f *forwardNode) Status() Status { return Status{Leader: f.leader(), Ready: true} }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 )
@@ -136,11 +135,7 @@ func (n *gossipNode) Do(_ context.Context, r Request) Reply {
 
 // Peer stores the adds of another node.
 func (n *gossipNode) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
-	var adds []gossipAdd
-	if err := json.Unmarshal(body, &adds); err != nil || kind != "adds" {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	return null, n.store(adds...)
+	return servedIf(kind == "adds", kind, body, func(adds []gossipAdd) (any, error) { return nil, n.store(adds...) })
 }
 
 func (n *gossipNode) Close() error { return errors.Join(n.circle.Close(), n.journal.close()) }

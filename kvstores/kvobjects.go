@@ -2,9 +2,7 @@ package kvstores
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 )
@@ -80,11 +78,8 @@ func (n *objectsNode) Do(ctx context.Context, r Request) Reply {
 
 // Peer answers a request that another node has forwarded, as a message of the kind "do".
 func (n *objectsNode) Peer(ctx context.Context, _, kind string, body []byte) ([]byte, error) {
-	var r Request
-	if err := json.Unmarshal(body, &r); err != nil || kind != "do" || n.ID != n.leader() {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	return marshal(n.Do(ctx, r)), nil
+	expected := kind == "do" && n.ID == n.leader()
+	return servedIf(expected, kind, body, func(r Request) (Reply, error) { return n.Do(ctx, r), nil })
 }
 
 func (n *objectsNode) Close() error { return errors.Join(n.circle.Close(), n.journal.close()) }

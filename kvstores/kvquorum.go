@@ -2,8 +2,6 @@ package kvstores
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"sync"
 	"time"
 )
@@ -63,12 +61,10 @@ func (q *quorum) flush() {
 }
 
 func (q *quorum) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
-	var batch []copyWrite
-	if err := json.Unmarshal(body, &batch); err != nil || kind != "writes" {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	for _, w := range batch {
-		q.copies.take(w)
-	}
-	return null, nil
+	return servedIf(kind == "writes", kind, body, func(batch []copyWrite) (any, error) {
+		for _, w := range batch {
+			q.copies.take(w)
+		}
+		return nil, nil
+	})
 }

@@ -3,7 +3,6 @@ package kvstores
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"sync"
 	"time"
 )
@@ -43,12 +42,10 @@ func (s *syncing) Do(ctx context.Context, r Request) Reply {
 }
 
 func (s *syncing) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
-	var w copyWrite
-	if err := json.Unmarshal(body, &w); err != nil || kind != "write" {
-		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
-	}
-	s.copies.take(w)
-	return null, nil
+	return servedIf(kind == "write", kind, body, func(w copyWrite) (any, error) {
+		s.copies.take(w)
+		return nil, nil
+	})
 }
 
 // copies is a replica whose last writer wins, by time.

@@ -97,3 +97,13 @@ func served[In, Out any](body []byte, f func(In) (Out, error)) ([]byte, error) {
 	}
 	return marshal(out), nil
 }
+
+// servedIf is served for a node that takes only one kind of message. It refuses a message that is not expected.
+func servedIf[In, Out any](expected bool, kind string, body []byte, f func(In) (Out, error)) ([]byte, error) {
+	var in In
+	if err := json.Unmarshal(body, &in); err != nil || !expected {
+		return nil, fmt.Errorf("unexpected message %q: %v", kind, err)
+	}
+	out, err := f(in)
+	return marshal(out), err
+}
