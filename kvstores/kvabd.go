@@ -36,10 +36,12 @@ func (a *abd) Do(ctx context.Context, r Request) Reply {
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	v, err := a.find(ctx, r.Key)
+	local := func() (version, error) { return a.registers.read(r.Key), nil }
+	found, err := ask(ctx, a.circle, "read", r.Key, local, a.Majority(), false)
 	if err != nil {
 		return failed(err.Error()) // nothing was stored anywhere
 	}
+	v, _ := newest(found)
 	if r.F == "get" {
 		return a.get(ctx, v)
 	}
@@ -61,17 +63,6 @@ func (a *abd) get(ctx context.Context, v version) Reply {
 // tagged adds the hint of a register: the stamp of the version.
 func (a *abd) tagged(r Reply, v version) Reply {
 	return a.withHints(r, map[string]any{"tag": v.Stamp[:2]})
-}
-
-// find asks a majority for the newest version of key.
-func (a *abd) find(ctx context.Context, key string) (version, error) {
-	local := func() (version, error) { return a.registers.read(key), nil }
-	list, err := ask(ctx, a.circle, "read", key, local, a.Majority(), false)
-	if err != nil {
-		return version{}, err
-	}
-	v, _ := newest(list)
-	return v, nil
 }
 
 func (a *abd) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {

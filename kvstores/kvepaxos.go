@@ -151,7 +151,11 @@ func (e *epaxos) begin(r Request) (<-chan Reply, error) {
 	r.Carried = nil
 	e.lock.Lock()
 	if id, known := e.asked[r.operation()]; known && r.Client != "" {
-		e.join(id, reply)
+		if x := e.at(id); x != nil && x.executed {
+			reply <- e.hinted(x)
+		} else {
+			e.waiting[id] = append(e.waiting[id], reply)
+		}
 		e.lock.Unlock()
 		return reply, nil
 	}
@@ -171,15 +175,6 @@ func (e *epaxos) begin(r Request) (<-chan Reply, error) {
 		e.rest(m.ID)
 	})
 	return reply, nil
-}
-
-// join waits for an instance that is there; held.
-func (e *epaxos) join(id epaxosID, reply chan Reply) {
-	if x := e.at(id); x != nil && x.executed {
-		reply <- e.hinted(x)
-		return
-	}
-	e.waiting[id] = append(e.waiting[id], reply)
 }
 
 // reserve makes this node's next instance; held. With queues the replicas order

@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -33,10 +34,7 @@ func (e *epaxos) step(m epaxosMessage, change func(*epaxosEntry) bool) (epaxosVo
 		return epaxosVote{}, err
 	}
 	e.lock.Lock()
-	x := e.at(m.ID)
-	if x == nil {
-		x = &epaxosEntry{ID: m.ID, epaxosValue: epaxosValue{Deps: e.none()}}
-	}
+	x := cmp.Or(e.at(m.ID), &epaxosEntry{ID: m.ID, epaxosValue: epaxosValue{Deps: e.none()}})
 	end, err := e.journal.end(), error(nil)
 	granted := x.Stage != committed && change(x)
 	if granted {
@@ -52,8 +50,8 @@ func (e *epaxos) preAccept(m epaxosMessage) (epaxosVote, error) {
 	if m.Request == nil {
 		return epaxosVote{}, fmt.Errorf("instance %v: expected a request", m.ID)
 	}
-	if m.Time > 0 && m.Ballot == 0 {
-		e.hold(m.Time)
+	if m.Time > 0 && m.Ballot == 0 { // wait for the time at which the request is to be ordered
+		sleep(e.life, min(time.UnixMicro(m.Time).Sub(e.Clock.Now()), epaxosQueued))
 	}
 	return e.step(m, func(x *epaxosEntry) bool {
 		if m.Ballot < x.Promised || m.Ballot == x.Ballot && x.Stage >= accepted {
@@ -63,11 +61,6 @@ func (e *epaxos) preAccept(m epaxosMessage) (epaxosVote, error) {
 		x.Seq, x.Deps = e.conflicts(m.ID, m.epaxosValue)
 		return true
 	})
-}
-
-// hold waits for the time (µs) at which a request is to be ordered.
-func (e *epaxos) hold(t int64) {
-	sleep(e.life, min(time.UnixMicro(t).Sub(e.Clock.Now()), epaxosQueued))
 }
 
 // accept takes a value over.
@@ -106,10 +99,7 @@ func (e *epaxos) learn(m epaxosMessage) error {
 
 // decided notes a decision; held. It need not survive: it can be learnt again.
 func (e *epaxos) decided(m epaxosMessage) (bool, error) {
-	x := e.at(m.ID)
-	if x == nil {
-		x = &epaxosEntry{ID: m.ID}
-	}
+	x := cmp.Or(e.at(m.ID), &epaxosEntry{ID: m.ID})
 	if x.Stage == committed {
 		if x.Seq != m.Seq || !slices.Equal(x.Deps, m.Deps) || (x.Request == nil) != (m.Request == nil) {
 			return false, fmt.Errorf("instance %v was decided twice: %+v and %+v", m.ID, x.epaxosValue, m.epaxosValue)

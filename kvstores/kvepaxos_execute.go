@@ -17,17 +17,12 @@ type epaxosExecution struct {
 
 // advance executes all that can be, and answers whoever waits for it; held.
 func (e *epaxos) advance() {
-	left := e.run.pending[:0]
 	for _, x := range e.run.pending {
 		if !x.executed && e.ripe(x) {
 			e.executeFrom(x)
 		}
-		if !x.executed {
-			left = append(left, x)
-		}
 	}
-	clear(e.run.pending[len(left):])
-	e.run.pending = left
+	e.run.pending = slices.DeleteFunc(e.run.pending, func(x *epaxosEntry) bool { return x.executed })
 }
 
 // ripe reports whether what x was last seen to wait for is committed; held.
@@ -38,11 +33,8 @@ func (e *epaxos) ripe(x *epaxosEntry) bool {
 // executeFrom executes x and what comes before it, unless something that it
 // depends on, itself or through others, is not committed yet.
 func (e *epaxos) executeFrom(x *epaxosEntry) {
-	list, missing := epaxosOrder(x, e.before, e.Bug == noTieBreak)
-	if missing != nil {
-		x.missing = missing
-		return
-	}
+	var list []*epaxosEntry
+	list, x.missing = epaxosOrder(x, e.before, e.Bug == noTieBreak)
 	for _, y := range list {
 		e.execute(y)
 	}
@@ -164,19 +156,13 @@ func (t *tarjan) visit(x *epaxosEntry) (missing *epaxosID) {
 			t.low[x] = min(t.low[x], t.low[y])
 		}
 	}
-	if t.low[x] == n {
-		t.pop(x)
+	if t.low[x] == n { // x is the root of a component, which is the rest of the stack
+		at := slices.Index(t.stack, x)
+		for _, y := range t.stack[at:] {
+			t.low[y] = 0
+		}
+		t.components = append(t.components, slices.Clone(t.stack[at:]))
+		t.stack = t.stack[:at]
 	}
 	return nil
-}
-
-// pop takes the component of x from the stack.
-func (t *tarjan) pop(x *epaxosEntry) {
-	at := slices.Index(t.stack, x)
-	component := slices.Clone(t.stack[at:])
-	t.stack = t.stack[:at]
-	for _, y := range component {
-		t.low[y] = 0
-	}
-	t.components = append(t.components, component)
 }

@@ -46,11 +46,8 @@ type raftNode struct {
 	reports  chan delivery
 	visits   chan func()
 	status   atomic.Pointer[Status]
-	cancel   context.CancelFunc
+	stop     func() error  // carries out Close, once
 	ended    chan struct{} // run has returned
-	links    sync.WaitGroup
-	closing  sync.Once
-	closeErr error
 
 	// ----
 	raw     *raft.RawNode
@@ -120,11 +117,17 @@ func newRaftNode(c Config, f raftFlavor) (*raftNode, error) {
 	}
 	n.publish()
 	ctx, cancel := context.WithCancel(context.Background())
-	n.cancel = cancel
+	var links sync.WaitGroup
+	n.stop = sync.OnceValue(func() error {
+		cancel()
+		<-n.ended
+		links.Wait()
+		return n.log.close()
+	})
 	for _, name := range c.Others() {
 		l := &link{n.number(name), name, c.Peers, make(chan letter, linkQueue), n.reports}
 		n.link[l.to] = l
-		n.links.Go(func() { l.run(ctx) })
+		links.Go(func() { l.run(ctx) })
 	}
 	go n.run(ctx)
 	return n, nil
@@ -212,15 +215,7 @@ func (n *raftNode) Peer(ctx context.Context, _, kind string, body []byte) ([]byt
 func (n *raftNode) Status() Status { return *n.status.Load() }
 
 // Close stops the loop and the links, and closes the log.
-func (n *raftNode) Close() error {
-	n.closing.Do(func() {
-		n.cancel()
-		<-n.ended
-		n.links.Wait()
-		n.closeErr = n.log.close()
-	})
-	return n.closeErr
-}
+func (n *raftNode) Close() error { return n.stop() }
 
 // The kinds of records in the log.
 const (

@@ -143,9 +143,6 @@ type lease struct {
 	until time.Time
 }
 
-// holds reports whether the lease runs, by the clock as of the last tick.
-func (l *lease) holds() bool { return l.now.Before(l.until) }
-
 // heard renews the lease when a majority has answered the leader, and gives it
 // up when another node leads.
 func (n *raftNode) heard(m *raftpb.Message) {

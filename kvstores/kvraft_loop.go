@@ -112,20 +112,20 @@ func stillWaiting(list []*asked) []*asked {
 
 // accept takes a request in.
 func (n *raftNode) accept(a *asked) {
-	if a.stage.Load() == gone {
-		return
-	}
-	if isRead(a.F) && !n.flavor.logged {
-		n.read(a)
-		return
-	}
-	if last, known := n.state.stored(a.Request.operation()); known {
+	o := a.operation()
+	bypassesLog := isRead(a.F) && !n.flavor.logged
+	switch last, known := n.state.stored(o); {
+	case a.stage.Load() == gone:
+	case bypassesLog && n.mayReadAtOnce():
+		n.answerRead(a)
+	case bypassesLog:
+		n.reads.fresh = append(n.reads.fresh, a)
+	case known:
 		n.reply(a, last)
-		return
+	default:
+		n.waiting[o] = append(n.waiting[o], a)
+		n.propose(a)
 	}
-	o := a.Request.operation()
-	n.waiting[o] = append(n.waiting[o], a)
-	n.propose(a)
 }
 
 // propose proposes a request, for the first time or again: when another node
@@ -300,10 +300,7 @@ func (n *raftNode) compact(tail uint64) error {
 	if err != nil {
 		return err
 	}
-	last, err := n.storage.LastIndex()
-	if err != nil {
-		return err
-	}
+	last, _ := n.storage.LastIndex() // a MemoryStorage never fails
 	n.saved = n.state.Index
 	records := []walRecord{{snapshotRecord, encode(s, &err)}}
 	if n.hard != nil {

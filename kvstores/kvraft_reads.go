@@ -25,15 +25,6 @@ type batch struct {
 	index uint64 // the answer: what was committed at a time after asked
 }
 
-// read takes a read in.
-func (n *raftNode) read(a *asked) {
-	if n.mayReadAtOnce() {
-		n.answerRead(a)
-		return
-	}
-	n.reads.fresh = append(n.reads.fresh, a)
-}
-
 // mayReadAtOnce reports whether a read may be answered from what is applied,
 // without asking anybody now.
 func (n *raftNode) mayReadAtOnce() bool {
@@ -41,7 +32,7 @@ func (n *raftNode) mayReadAtOnce() bool {
 	case "no-read-index":
 		return n.raw.BasicStatus().Lead == n.number(n.config.ID)
 	case "stale-lease-read":
-		return n.lease.holds()
+		return n.lease.now.Before(n.lease.until)
 	case "unbounded-lag":
 		return true
 	}

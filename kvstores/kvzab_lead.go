@@ -101,10 +101,7 @@ func (z *zab) wins(v zabVote) bool {
 		})
 	}
 	granted := 1
-	for range others {
-		if granted >= z.Majority() {
-			break
-		}
+	for left := len(others); left > 0 && granted < z.Majority(); left-- {
 		select {
 		case <-z.life.Done():
 			return false
