@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -87,9 +88,9 @@ type epaxos struct {
 	fetching  bool
 	fetchTurn int
 
-	recovering int   // recoveries in progress
-	window     int   // how many may run besides the first
-	fastAgreed int64 // committed without an accept, for tests
+	recovering int          // recoveries in progress
+	window     int          // how many may run besides the first
+	fastAgreed atomic.Int64 // committed without an accept, for tests
 }
 
 // epaxosID names an instance.

@@ -171,7 +171,8 @@ func (e *epaxos) lead(m epaxosMessage) error {
 	}
 	m.epaxosValue = union(list)
 	if e.fast(list) {
-		return e.commit(m, true)
+		e.fastAgreed.Add(1)
+		return e.commit(m)
 	}
 	return e.settle(m)
 }
@@ -211,14 +212,14 @@ func (e *epaxos) settle(m epaxosMessage) error {
 	if err != nil {
 		return err
 	}
-	return e.commit(m, false)
+	return e.commit(m)
 }
 
 // most is enough for all but the fast path.
 func (e *epaxos) most(list []*epaxosEntry, _ bool) bool { return len(list) >= e.Majority() }
 
 // commit tells everybody of a decision.
-func (e *epaxos) commit(m epaxosMessage, fast bool) error {
+func (e *epaxos) commit(m epaxosMessage) error {
 	for _, node := range e.Others() {
 		e.spawn(func() {
 			if e.blind && m.Request != nil && m.Request.F == "put" {
@@ -226,11 +227,6 @@ func (e *epaxos) commit(m epaxosMessage, fast bool) error {
 			}
 			_ = e.call(node, "commit", m, nil, callTimeout)
 		})
-	}
-	if fast {
-		e.lock.Lock()
-		e.fastAgreed++
-		e.lock.Unlock()
 	}
 	return e.learn(m)
 }

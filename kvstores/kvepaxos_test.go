@@ -192,8 +192,8 @@ func TestEpaxosFastPath(t *testing.T) {
 		eventually(t, "three fast puts", func() (err error) {
 			p.must("n1", "put", fmt.Sprint("k", p.seq), "1", "")
 			r.replica("n1", func(e *epaxos) {
-				if e.fastAgreed < 3 {
-					err = fmt.Errorf("%d of %d", e.fastAgreed, p.seq)
+				if e.fastAgreed.Load() < 3 {
+					err = fmt.Errorf("%d of %d", e.fastAgreed.Load(), p.seq)
 				}
 			})
 			return err
