@@ -190,7 +190,8 @@ func (n *logNode) begin(client string, seq int64) {
 		members = slices.Clone(n.Nodes) // there are no others, ever
 	}
 	members = append([]string{n.ID}, slices.DeleteFunc(members, func(id string) bool { return id == n.ID })...)
-	step := logStep{View: view.Number, Records: tail, Next: &logView{Number: view.Number + 1, Leader: n.ID, Members: members}}
+	next := &logView{Number: view.Number + 1, Leader: n.ID, Members: members}
+	step := logStep{View: view.Number, Records: tail, Next: next}
 	n.raft.Do(ctx, Request{Client: client, Seq: seq, F: "put", Key: "log", In: marshal(step)})
 }
 
