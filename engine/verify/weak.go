@@ -153,7 +153,7 @@ func (c *weak) result(err error) Result {
 	case err == errNotRegisters, err == errManyHinted, errors.Is(err, errPendingOrder):
 		return cannot("%v", err)
 	}
-	if step, failed := err.(*spec.StepError); failed {
+	if step, failed := errors.AsType[*spec.StepError](err); failed {
 		panic(step)
 	}
 	return refuse("%v", err)

@@ -126,7 +126,7 @@ func (k *key) compareCounts(t *spec.Tallies, adds []int32) Result {
 	expected := t.Initial
 	var open []int32
 	for _, x := range adds {
-		if k.closes(x) { // never a pending add, which precedes nothing
+		if k.closes(x) { // a pending add precedes no settled read
 			expected += t.Uses[x].By
 		} else {
 			open = append(open, x)
