@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/internal/subset"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/taxonomy"
 )
@@ -33,7 +34,14 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 			later = e.Writers(x)[i]
 		}
 	}
-	e.Core = e.Closure(opset.Union([]int32{x, later}))
+	seeds := []int32{x, later}
+	for _, w := range slices.Backward(e.Updates[e.View.Key[x]]) {
+		if e.Completed(w) && slices.ContainsFunc(e.Hints.Hard, func(s order.Source) bool { return s.Precedes(w, x) }) {
+			seeds = append(seeds, w) // without such a write, the read may have seen an unknown initial value
+			break
+		}
+	}
+	e.Core = e.Closure(seeds)
 	if e.CheckAt(anyLag, e.Core).Kind != spec.Violation ||
 		!cores.Allowed(e.CheckAt(anyLag, cores.Core{Ops: opset.Without(e.Core.Ops, []int32{x})})) {
 		return nil
