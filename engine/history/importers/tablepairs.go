@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 )
 
@@ -114,8 +115,8 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// mentionsOperation reports whether a row has words for an operation or its column, and also for a key, or for the
-// column of a key or time. If operations have no keys, any number may be the value or the time of one.
+// mentionsOperation reports whether a row names an operation beside a key. For an operation that the log has elsewhere,
+// any number is enough, as it may be a value or a time. The name of a column counts for what the column holds.
 func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
 		phrase.Join(row.fields, " ", func(e entry) string { return e.key + " " + e.src })
@@ -128,10 +129,17 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	hasColumn := func(name string) bool {
 		return slices.ContainsFunc(r.m.columns[name], func(c column) bool { return has(c.parts[len(c.parts)-1]) })
 	}
-	hasKey := slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] }) ||
-		len(r.keyWords) == 0 && strings.ContainsAny(text, "0123456789")
-	return (hasKey || hasColumn("key") || slices.ContainsFunc(timeColumns, hasColumn)) &&
-		(hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has))
+	isOperation := func(word string) bool {
+		op := r.operationNamed(word)
+		return op.kind != opname.Other || op.HasInput || op.HasOutput
+	}
+	hasNumber := strings.ContainsAny(text, "0123456789")
+	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] }) ||
+		len(r.keyWords) == 0 && hasNumber
+	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) {
+		return hasKey || hasNumber
+	}
+	return hasKey && slices.ContainsFunc(words, isOperation)
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
