@@ -123,6 +123,9 @@ type Header struct {
 	Answers string
 	// LiteralKeys says that a key is one key even if it looks like a range, as keys=literal does in --map.
 	LiteralKeys bool
+	// LacksVersions says that conditions on versions were turned into conditions on values. That was shown to be right
+	// only for the operations of this history, so others cannot be merged with it.
+	LacksVersions bool
 	// Sessions says whether a timeout ends a session. It is SessionsByProcess, SessionsByClient, or "", which means the
 	// first, but leaves it open whether the store promises more.
 	Sessions string

@@ -40,6 +40,7 @@ var headerFields = []headerField{
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
 	textField("answers", func(h *Header) *string { return &h.Answers }),
 	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
+	flagField("lacks_versions", func(h *Header) *bool { return &h.LacksVersions }),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {

@@ -38,6 +38,8 @@ type Options struct {
 	// Initial is the stated value of every key at the start, or an object with that of each.
 	Initial          history.Value
 	InitialIsUnknown bool
+	// ReadsAreFresh says that the history will be checked for linearizability, under ClockError.
+	ReadsAreFresh bool
 	// EqualNumbers says that CSV cells such as 1.5 and 1.50 are one number. Otherwise they are never confused.
 	EqualNumbers bool
 	// Vocabulary describes the operations of the model that was chosen. It may be nil.
@@ -202,6 +204,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)
 	h.Header.LiteralKeys = h.Header.LiteralKeys || o.literalKeys
+	h.Header.LacksVersions = h.Header.LacksVersions || len(r.versions.relied) > 0
 	// The reader of tables has checked their keys already.
 	if o.StrictKeys && name != "table" && !h.Header.LiteralKeys {
 		if err := checkKeys(h, keyRules{refuse: h.Errorf}); err != nil {

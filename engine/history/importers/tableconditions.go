@@ -25,8 +25,10 @@ type versionedValues struct {
 	relied    []keyAnd                   // the values on which conditions rely
 	initialOf map[string]history.Value   // the stated value by key
 	initial   history.Value              // that of all other keys
-	// overwritten has, by key, the earliest return of a write that succeeded. A later read cannot see the initial value.
-	overwritten map[string]int64
+	// overwritten has, by key, the earliest return of a write that succeeded. If reads are fresh, a later one cannot see
+	// the initial value.
+	overwritten   map[string]int64
+	areReadsFresh bool
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.

@@ -27,8 +27,8 @@ type storedValue struct {
 func newVersionedValues(r *tableReader) versionedValues {
 	v := versionedValues{
 		values: map[keyAnd][]history.Value{}, stored: map[keyAnd]*storedValue{}, initialOf: map[string]history.Value{},
-		overwritten: map[string]int64{},
-		initial:     r.opts.Initial.FoldNumbers(), isInitialUnknown: r.opts.InitialIsUnknown,
+		overwritten: map[string]int64{}, areReadsFresh: r.opts.ReadsAreFresh,
+		initial: r.opts.Initial.FoldNumbers(), isInitialUnknown: r.opts.InitialIsUnknown,
 		areHashes: r.m.choices["versions"] == "hashes",
 	}
 	members, _ := v.initial.Members()
@@ -46,7 +46,8 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 	isInitial := s.isStatedInitial || isReadEarly && len(s.versions) > 1
 	if v.isInitialUnknown {
 		overwritten, isOverwritten := v.overwritten[key]
-		isInitial = isReadEarly || len(s.versions) > 1 || !isOverwritten || s.firstReadCall <= overwritten
+		isReadTooLate := v.areReadsFresh && isOverwritten && overwritten < s.firstReadCall
+		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
 	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne

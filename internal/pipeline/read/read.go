@@ -3,6 +3,7 @@ package read
 // This file chooses the reader for a history, and tells it what it must know of the model and the level.
 
 import (
+	"cmp"
 	"context"
 	"os"
 
@@ -74,6 +75,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 	}
 	how.Initial = o.Init
 	how.InitialIsUnknown = o.InitUnknown || o.Converting && o.Init == history.Absent // a later check may state any
+	how.ReadsAreFresh = !o.Converting && cmp.Or(o.Definitions.Level.Name, "linearizable") == "linearizable"
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin

@@ -168,6 +168,9 @@ func logNames(paths []string) []string {
 func (l nodeLog) checkCompatible(first nodeLog) error {
 	switch {
 	case l.raw.Len()+len(l.raw.Notes) == 0:
+	case l.raw.Header.LacksVersions && l.raw.Format == "native": // CheckVersions has compared tables
+		return errors.New("it no longer has the versions that its conditions named, and another file may repeat their " +
+			"values; convert the original logs at once, with pinyon convert --together")
 	case l.raw.Len() > 0 && !l.report.Timed:
 		return errors.New("some events have no time, so they cannot be merged with other files")
 	case l.hasWallClock() != first.hasWallClock():
@@ -230,6 +233,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	all.InitialUnknown = all.InitialUnknown || own.InitialUnknown
 	all.Completions = cmp.Or(all.Completions, own.Completions)
 	all.LiteralKeys = all.LiteralKeys || own.LiteralKeys
+	all.LacksVersions = all.LacksVersions || own.LacksVersions
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))
 	for _, field := range []struct {
