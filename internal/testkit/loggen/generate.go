@@ -40,7 +40,7 @@ type Shape struct {
 // Case is a history with all that is needed to check it.
 type Case struct {
 	Shape
-	ops []operation // in the order of their calls
+	ops []*operation // in the order of their calls
 }
 
 // operation is a recorded call.
@@ -98,7 +98,7 @@ func Generate(r *rand.Rand, s Shape) *Case {
 // randomOp returns one of the operations that pass a test, or nil if it finds none.
 func (c *Case) randomOp(r *rand.Rand, test func(*operation) bool) *operation {
 	for range 20 {
-		if op := &c.ops[r.IntN(len(c.ops))]; test(op) {
+		if op := c.ops[r.IntN(len(c.ops))]; test(op) {
 			return op
 		}
 	}
@@ -111,11 +111,11 @@ func (c *Case) schedule(r *rand.Rand) {
 	idleSince := slices.Repeat([]int64{start}, c.Clients)
 	timeouts := make([]int, c.Clients) // a client goes on as a new process after each
 	if c.StartsWithRead {
-		c.ops = []operation{{call: call{f: c.Object.read}, invoke: 1, takesEffectAt: 2, returns: 3}}
+		c.ops = []*operation{{call: call{f: c.Object.read}, invoke: 1, takesEffectAt: 2, returns: 3}}
 	}
 	for len(c.ops) < c.Ops {
 		client := slices.Index(idleSince, slices.Min(idleSince))
-		op := operation{call: call{f: c.Object.read}, process: client + c.Clients*timeouts[client], key: r.IntN(c.Keys)}
+		op := &operation{call: call{f: c.Object.read}, process: client + c.Clients*timeouts[client], key: r.IntN(c.Keys)}
 		op.invoke = idleSince[client] + 1 + r.Int64N(3)
 		op.returns = op.invoke + 2 + r.Int64N(longest)
 		op.takesEffectAt = op.invoke + 1 + r.Int64N(op.returns-op.invoke-1)
@@ -135,7 +135,7 @@ func (c *Case) schedule(r *rand.Rand) {
 		}
 		c.ops = append(c.ops, op)
 	}
-	slices.SortStableFunc(c.ops, func(a, b operation) int { return cmp.Compare(a.invoke, b.invoke) })
+	slices.SortStableFunc(c.ops, func(a, b *operation) int { return cmp.Compare(a.invoke, b.invoke) })
 }
 
 // entry is a position of a log, with the states of all keys there.
@@ -154,10 +154,7 @@ func (c *Case) execute(r *rand.Rand) {
 	for i := range logs {
 		logs[i] = []entry{first}
 	}
-	var byEffect []*operation
-	for i := range c.ops {
-		byEffect = append(byEffect, &c.ops[i])
-	}
+	byEffect := slices.Clone(c.ops)
 	slices.SortStableFunc(byEffect, func(a, b *operation) int { return cmp.Compare(a.takesEffectAt, b.takesEffectAt) })
 	for _, op := range byEffect {
 		log := &logs[c.logOf(op)]

@@ -123,9 +123,9 @@ func (c *Case) newJudge(rule Rule, members []int) *judge {
 
 // hasBatch reports whether two writes certainly occupy one position.
 func (c *Case) hasBatch() bool {
-	for a := range c.ops {
-		for b := range a {
-			if c.certainlyOccupies(&c.ops[a]) && c.certainlyOccupies(&c.ops[b]) && c.tie(&c.ops[a], &c.ops[b]) {
+	for i, a := range c.ops {
+		for _, b := range c.ops[:i] {
+			if c.certainlyOccupies(a) && c.certainlyOccupies(b) && c.tie(a, b) {
 				return true
 			}
 		}
@@ -157,8 +157,8 @@ func (j *judge) isExempt(op *operation) bool {
 // isNeverNumbered reports whether writes named f have completed, but never with a hint.
 func (c *Case) isNeverNumbered(f string) bool {
 	completed := false
-	for i := range c.ops {
-		if op := &c.ops[i]; op.f == f && !op.pending && !op.isRead() {
+	for _, op := range c.ops {
+		if op.f == f && !op.pending && !op.isRead() {
 			if op.hinted {
 				return false
 			}
@@ -204,7 +204,7 @@ func (j *judge) canFinish(p progress, length int) bool {
 	}
 	j.seen[p] = true
 	for _, i := range candidates {
-		op := &j.ops[i]
+		op := j.ops[i]
 		if p.placed[i] || !j.isReady(&p, i) {
 			continue
 		}
@@ -224,12 +224,12 @@ func (j *judge) canFinish(p progress, length int) bool {
 
 // isReady reports whether the pairs of the level and the hints let operation i come next.
 func (j *judge) isReady(p *progress, i int) bool {
-	op := &j.ops[i]
+	op := j.ops[i]
 	return !slices.ContainsFunc(j.members, func(k int) bool {
 		if p.placed[k] {
-			return j.precedes(op, &j.ops[k])
+			return j.precedes(op, j.ops[k])
 		}
-		return k != i && !j.ops[k].pending && j.precedes(&j.ops[k], op)
+		return k != i && !j.ops[k].pending && j.precedes(j.ops[k], op)
 	})
 }
 
@@ -273,7 +273,7 @@ func (j *judge) takePosition(p *progress, op *operation, changes bool) bool {
 // followsReadOfItsPosition reports whether a placed read has reported the position of the write op.
 func (j *judge) followsReadOfItsPosition(p *progress, op *operation) bool {
 	return slices.ContainsFunc(j.members, func(k int) bool {
-		read := &j.ops[k]
+		read := j.ops[k]
 		return p.placed[k] && read.isRead() && j.tie(read, op) && (read.key == op.key || j.rule != Lenient)
 	})
 }
@@ -281,8 +281,7 @@ func (j *judge) followsReadOfItsPosition(p *progress, op *operation) bool {
 // mayFollowWriteOfItsPosition reports whether another write has reported the position of the write op, and is either
 // placed or outside the order.
 func (j *judge) mayFollowWriteOfItsPosition(p *progress, op *operation) bool {
-	for i := range j.ops {
-		other := &j.ops[i]
+	for i, other := range j.ops {
 		mayBeEarlier := p.placed[i] || !slices.Contains(j.members, i)
 		if other != op && mayBeEarlier && !other.isRead() && j.tie(other, op) {
 			return true
@@ -292,17 +291,13 @@ func (j *judge) mayFollowWriteOfItsPosition(p *progress, op *operation) bool {
 }
 
 func (j *judge) sharesPosition(op *operation) bool {
-	for i := range j.ops {
-		if other := &j.ops[i]; other != op && other.isNumberedWrite() && j.tie(other, op) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(j.ops, func(other *operation) bool {
+		return other != op && other.isNumberedWrite() && j.tie(other, op)
+	})
 }
 
 func (j *judge) isOccupied(log int, position int64) bool {
-	for i := range j.ops {
-		op := &j.ops[i]
+	for i, op := range j.ops {
 		if !op.isNumberedWrite() || op.position != position || j.logOf(op) != log {
 			continue
 		}
@@ -316,10 +311,10 @@ func (j *judge) isOccupied(log int, position int64) bool {
 
 // isRecent reports whether no read is too stale now that operation i has been placed.
 func (j *judge) isRecent(p *progress, i int) bool {
-	op := &j.ops[i]
+	op := j.ops[i]
 	missed := 0
 	for _, k := range j.members {
-		other := &j.ops[k]
+		other := j.ops[k]
 		if !p.placed[k] && !other.isRead() && other.key == op.key && inRealTime(other, op) {
 			missed++
 		}

@@ -31,8 +31,8 @@ func (c *Case) AllowsByWalking() (allowed, known bool) {
 	var pending []*operation
 	byPosition := map[int64][]*operation{}
 	last := int64(0)
-	for i := range c.ops {
-		if op := &c.ops[i]; op.pending {
+	for _, op := range c.ops {
+		if op.pending {
 			pending = append(pending, op)
 		} else {
 			byPosition[op.position] = append(byPosition[op.position], op)

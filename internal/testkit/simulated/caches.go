@@ -71,11 +71,10 @@ func (kind cache) choose(s *cacheState, c *client) call {
 	case f == "wait":
 		return call{f: f, apply: withoutOutput(func() { s.flush(len(s.buffer)) })}
 	case f == "clear":
-		return call{f: f, apply: func() string {
+		return call{f: f, apply: withoutOutput(func() {
 			clear(s.entries)
 			s.buffer = nil
-			return ""
-		}}
+		})}
 	case f == "put" && ttl > 0 && c.IntN(3) == 0:
 		f = "put-with-ttl"
 		ttl = 2 + c.IntN(20)

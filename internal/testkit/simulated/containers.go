@@ -174,10 +174,9 @@ func redeliveringQueue(s *redeliveryState, c *client) call {
 		}}
 	}
 	v = pick(c, s.received...)
-	return call{f: f, in: toJSON(v), apply: func() string {
+	return call{f: f, in: toJSON(v), apply: withoutOutput(func() {
 		s.queued = slices.DeleteFunc(s.queued, func(x int) bool { return x == v && f == "ack" })
-		return ""
-	}}
+	})}
 }
 
 // set makes the chooser of a set with the named operations. If remove is among them, add and remove return

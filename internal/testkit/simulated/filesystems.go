@@ -122,11 +122,10 @@ func extent(file *[]byte, c *client) call {
 	case "write":
 		// One of the 58 characters from A to z, repeated.
 		data := strings.Repeat(string(rune('A'+c.newValue()%58)), n)
-		return call{f: f, in: toJSON(jsonObject{"offset": offset, "data": data}), apply: func() string {
+		return call{f: f, in: toJSON(jsonObject{"offset": offset, "data": data}), apply: withoutOutput(func() {
 			resize(max(len(*file), offset+n))
 			copy((*file)[offset:], data)
-			return ""
-		}}
+		})}
 	case "read":
 		return call{f: f, in: toJSON(jsonObject{"offset": offset, "length": n}), apply: func() string {
 			return toJSON(string((*file)[min(offset, len(*file)):min(offset+n, len(*file))]))

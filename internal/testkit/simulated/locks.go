@@ -188,18 +188,12 @@ func (l lease) choose(s *leaseState, c *client) call {
 	// a name must therefore not act on a later, named lease.
 	chosen.neverDelayed = namesOwner(c) && token == 0
 	switch {
-	case chosen.f == "renew":
+	case chosen.f == "renew", chosen.f == "release":
 		chosen.apply = func() string {
 			held := holds()
-			if held {
+			if held && chosen.f == "renew" {
 				s.expiry = c.now() + s.ttl
-			}
-			return toJSON(held)
-		}
-	case chosen.f == "release":
-		chosen.apply = func() string {
-			held := holds()
-			if held {
+			} else if held {
 				s.holder = 0
 			}
 			return toJSON(held)

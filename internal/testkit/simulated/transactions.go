@@ -25,12 +25,10 @@ func transactionStores() []*Store {
 	const balances = `{"0":10,"1":10,"2":10}`
 	lostMoney := script("", scripted{"read", "", balances}, scripted{"+read", "", `{"0":10,"1":10,"2":9}`})
 
-	replace := func(_ []int, v int) []int { return []int{v} }
-	add := func(cell []int, v int) []int { return append(cell, v) }
-	registers := cellKind{verb: "w", update: replace, read: lastOf}
-	lists := cellKind{verb: "append", update: add, read: func(cell []int) any { return cell }}
-	sets := cellKind{verb: "add", update: add, read: distinctOf}
-	counters := cellKind{verb: "add", update: add, read: sumOf}
+	registers := cellKind{verb: "w", read: lastOf}
+	lists := cellKind{verb: "append", read: func(cell []int) any { return cell }}
+	sets := cellKind{verb: "add", read: distinctOf}
+	counters := cellKind{verb: "add", read: sumOf}
 	return []*Store{
 		newStore(Store{Model: "rw-register", violation: fracturedRead("w", "null", "901")}, registers.choose),
 		newStore(Store{Model: "multi-register", violation: fracturedRead("w", "null", "901")}, registers.choose),
@@ -43,11 +41,10 @@ func transactionStores() []*Store {
 }
 
 // cellKind says what each key of a store is: a register, a list, a set or a counter. The state of a key, its
-// cell, is always a list of numbers.
+// cell, is always the list of the numbers with which it was updated.
 type cellKind struct {
-	verb   string                        // of a step that updates
-	update func(cell []int, v int) []int // returns the new state
-	read   func(cell []int) any          // returns the result of a read
+	verb string               // of a step that updates
+	read func(cell []int) any // returns the result of a read
 }
 
 // lastOf reads a register. One that was never written holds null.
@@ -88,7 +85,7 @@ func (kind cellKind) choose(cells *[3][]int, c *client) call {
 			if step[0] == "r" {
 				output[i][2] = kind.read(slices.Clone(*cell))
 			} else {
-				*cell = kind.update(*cell, step[2].(int))
+				*cell = append(*cell, step[2].(int))
 			}
 		}
 		return toJSON(output)
