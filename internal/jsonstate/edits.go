@@ -57,7 +57,9 @@ func Merges(base, mine, theirs string) []Edit {
 	default:
 		merges = mergeNumbers(base, mine, theirs)
 	}
-	return distinct(append(merges, Edit{Text: mine, Manner: overwritten}))
+	merges = append(merges, Edit{Text: mine, Manner: overwritten})
+	byText := algo.GroupBy(merges, func(e Edit) string { return e.Text })
+	return algo.Map(byText, func(alike []Edit) Edit { return alike[0] })
 }
 
 func begins(text string, open byte) bool { return text != "" && text[0] == open }
@@ -72,26 +74,21 @@ func elementsOf(text string) []string {
 
 // mergeNumbers is Merges for a number that is not simply overwritten. It returns nil for other values.
 func mergeNumbers(base, mine, theirs string) []Edit {
-	base = cmp.Or(base, "0")
 	// The sum must be exact, or a merged balance would differ from the recorded one in its last digit.
-	var before, myNumber, theirNumber big.Rat
-	if !parseNumber(base, &before) || !parseNumber(mine, &myNumber) || !parseNumber(theirs, &theirNumber) {
+	before, _ := new(big.Rat).SetString(cmp.Or(base, "0"))
+	myNumber, _ := new(big.Rat).SetString(mine)
+	theirNumber, _ := new(big.Rat).SetString(theirs)
+	if before == nil || myNumber == nil || theirNumber == nil {
 		return nil
 	}
-	sum := new(big.Rat).Sub(&myNumber, &before)
-	sum.Add(sum, &theirNumber)
+	sum := new(big.Rat).Sub(myNumber, before)
+	sum.Add(sum, theirNumber)
 	decimals, _ := sum.FloatPrec()
 	merges := []Edit{{Text: sum.FloatString(decimals), Manner: added}}
-	if before.Cmp(&myNumber) < 0 && myNumber.Cmp(&theirNumber) < 0 { // the call may keep the maximum
+	if before.Cmp(myNumber) < 0 && myNumber.Cmp(theirNumber) < 0 { // the call may keep the maximum
 		merges = append(merges, Edit{Text: theirs, Manner: kept})
 	}
 	return merges
-}
-
-// parseNumber reports whether a JSON text is a number, and if so stores it in number.
-func parseNumber(text string, number *big.Rat) bool {
-	_, ok := number.SetString(text)
-	return ok
 }
 
 // mergeLists is Merges for a list that is not simply overwritten. It may be a queue, a sorted set or a tuple.
@@ -191,14 +188,4 @@ func combine(parts int, join func(values []string) string, choicesOf func(part i
 		edits = append(edits, Edit{Text: join(values), Manner: manner})
 	}
 	return edits
-}
-
-// distinct keeps the first edit with each text.
-func distinct(edits []Edit) (unique []Edit) {
-	for _, e := range edits {
-		if !slices.ContainsFunc(unique, func(u Edit) bool { return u.Text == e.Text }) {
-			unique = append(unique, e)
-		}
-	}
-	return unique
 }

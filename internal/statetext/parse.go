@@ -52,11 +52,8 @@ func parse(text string) (c collection, ok bool) {
 			c.items = append(c.items, item{label: name, value: piece[len(name):]})
 		}
 	}
-	labels := map[string]bool{"": true}
-	for _, i := range c.items {
-		labels[i.label] = true
-	}
-	c.isObject = len(labels) > len(c.items)
+	labels := algo.SetOf(c.items, func(i item) string { return i.label })
+	c.isObject = len(labels) == len(c.items) && !labels[""]
 	return c, ok
 }
 
