@@ -29,7 +29,7 @@ func separationsKept() (list []separation) {
 			list = append(list, separation{accepts: p.weaker, rejects: p.stronger})
 		}
 	}
-	for _, c := range levelchart.Confused() {
+	for _, c := range levelchart.Confused {
 		a, b := levelchart.Member(c[0]), levelchart.Member(c[1])
 		list = append(list, separation{a, b}, separation{b, a})
 	}

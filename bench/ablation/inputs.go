@@ -3,6 +3,7 @@ package main
 // This file has the building blocks from which cases.go makes its histories, models and oracles.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -106,12 +107,9 @@ type binding func(h *history.Raw) (*spec.Subject, error)
 
 // transactionsAndRegister binds the operations named txn to one model, and all others to a second model.
 func transactionsAndRegister(h *history.Raw) (*spec.Subject, error) {
-	transactions, err := models.Lookup("rw-register")
-	if err != nil {
-		return nil, err
-	}
-	register, err := models.Lookup("register")
-	if err != nil {
+	transactions, errTransactions := models.Lookup("rw-register")
+	register, errRegister := models.Lookup("register")
+	if err := cmp.Or(errTransactions, errRegister); err != nil {
 		return nil, err
 	}
 	// An operation gets the model of the first rule that it matches.

@@ -53,12 +53,9 @@ func (r recorder) Enabled(table, strategy string) bool {
 // measure checks the case without the strategy that is named by disabled, or with all strategies if that
 // is "". A search that visits more than maxStates states leaves the case undecided.
 func measure(c benchCase, disabled string, maxStates int64) (m measurement, err error) {
-	subject, err := c.subject()
-	if err != nil {
-		return m, fmt.Errorf("%s: %w", c.name, err)
-	}
-	level, err := consistency.LookupLevel(cmp.Or(c.level, "linearizable"))
-	if err != nil {
+	subject, errSubject := c.subject()
+	level, errLevel := consistency.LookupLevel(cmp.Or(c.level, "linearizable"))
+	if err := cmp.Or(errSubject, errLevel); err != nil {
 		return m, fmt.Errorf("%s: %w", c.name, err)
 	}
 	options := consistency.Options{

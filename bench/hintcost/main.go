@@ -3,6 +3,7 @@ package main
 // This file runs the checks, and compares their costs.
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -48,12 +49,9 @@ func main() {
 
 // choose returns the samples and the oracles whose names match the patterns.
 func choose(all []sample, samplePattern, oraclePattern string) ([]sample, []order.Oracle, error) {
-	wantedSample, err := regexp.Compile(samplePattern)
-	if err != nil {
-		return nil, nil, err
-	}
-	wantedOracle, err := regexp.Compile(oraclePattern)
-	if err != nil {
+	wantedSample, errSample := regexp.Compile(samplePattern)
+	wantedOracle, errOracle := regexp.Compile(oraclePattern)
+	if err := cmp.Or(errSample, errOracle); err != nil {
 		return nil, nil, err
 	}
 	oracles, err := allOracles()

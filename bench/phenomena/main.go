@@ -8,6 +8,8 @@ import (
 	"io"
 	"os"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 func main() {
@@ -44,7 +46,7 @@ func report(w io.Writer, path string) error {
 type recording struct {
 	Source string
 	Oracle string
-	ops    []op
+	ops    []*op
 }
 
 // op is an operation that was answered.
@@ -86,7 +88,7 @@ func read(from io.Reader) (*recording, error) {
 			if err := o.hints(l.Hints); err != nil {
 				return nil, fmt.Errorf("line %d: %w", n, err)
 			}
-			r.ops = append(r.ops, o)
+			r.ops = append(r.ops, &o)
 		}
 	}
 	return r, lines.Err()
@@ -103,16 +105,6 @@ func (o *op) hints(all map[string]json.RawMessage) error {
 		}
 	}
 	return nil
-}
-
-// having returns the operations for which has is true.
-func (r *recording) having(has func(*op) bool) (ops []*op) {
-	for i := range r.ops {
-		if has(&r.ops[i]) {
-			ops = append(ops, &r.ops[i])
-		}
-	}
-	return ops
 }
 
 // phenomena says what is there; what a protocol does not have is left out.
@@ -142,10 +134,10 @@ func (r *recording) phenomena() (found []string) {
 }
 
 // share counts the distinct values of ops that have one, and the rarest.
-func share[T comparable](ops []op, of func(o *op) (T, bool)) (distinct, least int) {
+func share[T comparable](ops []*op, of func(o *op) (T, bool)) (distinct, least int) {
 	counts := map[T]int{}
-	for i := range ops {
-		if v, ok := of(&ops[i]); ok {
+	for _, o := range ops {
+		if v, ok := of(o); ok {
 			counts[v]++
 		}
 	}
@@ -159,7 +151,7 @@ func share[T comparable](ops []op, of func(o *op) (T, bool)) (distinct, least in
 // dependency, and threes that do so in turn, of which no two are such a pair.
 func (r *recording) cycles() (two, three int) {
 	at := map[[2]int64]*op{}
-	for _, o := range r.having(func(o *op) bool { return o.inst >= 0 }) {
+	for _, o := range algo.Filter(r.ops, func(o *op) bool { return o.inst >= 0 }) {
 		at[[2]int64{o.replica, o.inst}] = o
 	}
 	named := func(o *op) (next []*op) {
@@ -171,8 +163,7 @@ func (r *recording) cycles() (two, three int) {
 		return next
 	}
 	mutual := func(a, b *op) bool { return slices.Contains(named(a), b) && slices.Contains(named(b), a) }
-	for i := range r.ops {
-		a := &r.ops[i]
+	for _, a := range r.ops {
 		for _, b := range named(a) {
 			if mutual(a, b) {
 				two++
@@ -192,7 +183,7 @@ func (r *recording) cycles() (two, three int) {
 // of the first log, for each view and key: how often do a neighbour and the next stand the other way
 // round in another log?
 func (r *recording) disagreements() (neighbours, disagree int) {
-	placed := r.having(func(o *op) bool { return len(o.seats) > 1 })
+	placed := algo.Filter(r.ops, func(o *op) bool { return len(o.seats) > 1 })
 	slices.SortStableFunc(placed, func(a, b *op) int {
 		return cmp.Or(cmp.Compare(a.view, b.view), cmp.Compare(a.key, b.key), cmp.Compare(a.seats[0], b.seats[0]))
 	})
@@ -215,7 +206,7 @@ func (r *recording) disagreements() (neighbours, disagree int) {
 // lag counts answers whose zxid is below one that had been answered before they
 // were asked for.
 func (r *recording) lag() (count int, most int64) {
-	asked := r.having(func(o *op) bool { return o.zxid >= 0 })
+	asked := algo.Filter(r.ops, func(o *op) bool { return o.zxid >= 0 })
 	answered := slices.Clone(asked)
 	slices.SortStableFunc(asked, func(a, b *op) int { return int(a.invoke - b.invoke) })
 	slices.SortStableFunc(answered, func(a, b *op) int { return int(a.answer - b.answer) })
@@ -241,7 +232,7 @@ func (r *recording) ties() (ties, shared int) {
 		ts, id, n int64
 	}
 	uses, numbers := map[stamp]int{}, map[stamp]int{}
-	for _, o := range r.having(func(o *op) bool { return len(o.cs) == 3 }) {
+	for _, o := range algo.Filter(r.ops, func(o *op) bool { return len(o.cs) == 3 }) {
 		uses[stamp{o.key, o.cs[0], o.cs[1], o.cs[2]}]++
 	}
 	for s := range uses {

@@ -118,9 +118,9 @@ var blindRows = []Row{
 	{"prefix-sequential", "prefix-linearizable", BlindSame},
 }
 
-// confused are levels that are easily taken for each other, or for a stronger
+// Confused are pairs of levels, patterns as in Row, that are easily taken for each other, or for a stronger
 // and a weaker one, and of which neither implies the other.
-var confused = [][2]string{
+var Confused = [][2]string{
 	{"causal-memory", "causal-convergence"},
 	{"causal-convergence", "pram"},
 	{"ordered-sequential", "regular-sequential"},
@@ -141,10 +141,6 @@ func Hierarchy() []Row {
 	guaranteeRows := algo.Map(consistency.GuaranteeImplications(), rowOf)
 	return slices.Concat(algo.Map(consistency.Implications(), rowOf), members, guaranteeRows, blindRows)
 }
-
-// Confused lists pairs of levels, patterns as in Row, that are easily confused
-// and of which neither implies the other.
-func Confused() [][2]string { return slices.Clone(confused) }
 
 var memberOf = strings.NewReplacer("K+1", "3", "K", "2", "T+", "3ns", "T", "1ns")
 

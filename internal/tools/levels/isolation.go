@@ -4,6 +4,7 @@ package main
 // testdata/isolation, where each file names the strongest levels that allow it, in a comment "; holds: LEVEL...".
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,12 +30,9 @@ func (e isolationExample) holdsAt(level string) bool {
 // example histories. It fails unless every edge of the chart has an example that the weaker level allows and the
 // stronger one rejects.
 func isolationHierarchy(root string) (hierarchy, error) {
-	c, err := levelchart.DrawIsolationChart()
-	if err != nil {
-		return hierarchy{}, err
-	}
-	examples, err := readExamples(root)
-	if err != nil {
+	c, errChart := levelchart.DrawIsolationChart()
+	examples, errExamples := readExamples(root)
+	if err := cmp.Or(errChart, errExamples); err != nil {
 		return hierarchy{}, err
 	}
 	// separating returns the path of the first example that one level allows and another rejects, or nil.

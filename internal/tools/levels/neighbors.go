@@ -92,7 +92,7 @@ func (h hierarchy) relatedEntries(pattern string) (text string) {
 			text += entry("the same as " + pair[1-i] + ifWritesAreBlind)
 		}
 	}
-	for _, pair := range levelchart.Confused() {
+	for _, pair := range levelchart.Confused {
 		if i := slices.Index(pair[:], pattern); i >= 0 {
 			other := pair[1-i]
 			text += entry("neither stronger nor weaker than "+other+": only "+pattern+" allows",
