@@ -60,7 +60,7 @@ package models
 //
 // States are built from the immutable collections List, Run (a queue: the last n elements of the List all), Tree (a
 // sorted map) and Map (a Tree of values), whose methods push, pop, put and remove return a new collection. Run.words,
-// keyLabels and describePairs give its content as text. A rangeMap gives a value to each integer position: with sets a
+// keyLabels and describePairs give their content as text. A rangeMap gives a value to each integer position: with sets a
 // range of them, and runsIn yields the runs of equal values in a range. A range is a spec.Places, from From up to but
 // not including To; allPositions is the range from 0 to noEnd.
 //

@@ -103,8 +103,15 @@ func (p *positioned) mayPrecede(a, b int32) bool {
 // isUnordered reports whether nothing puts op before or after any other operation. Only a weak level can leave an
 // operation that free.
 func (p *positioned) isUnordered(op int32) bool {
-	isOrdered := func(other int32) bool { return p.mayPrecede(op, other) || p.mayPrecede(other, op) }
-	return p.isWeak && !slices.ContainsFunc(p.view.Positions(), isOrdered)
+	if !p.isWeak {
+		return false
+	}
+	for other := range int32(p.view.N) {
+		if p.mayPrecede(op, other) || p.mayPrecede(other, op) {
+			return false
+		}
+	}
+	return true
 }
 
 // findDeadlines returns the keyGroups.deadlines of a key. To meet after a pending write, the first member of a group

@@ -23,8 +23,12 @@ func (p Problem) Supported() bool {
 	for x, kind := range p.Accesses.Kind {
 		switch kind {
 		case spec.AccessAdd, spec.AccessNothing:
-		case spec.AccessTake, spec.AccessPeek, spec.AccessEmpty, spec.AccessUnknown:
-			if p.Pending[x] != (kind == spec.AccessUnknown) {
+		case spec.AccessTake, spec.AccessPeek, spec.AccessEmpty:
+			if p.Pending[x] {
+				return false
+			}
+		case spec.AccessUnknown:
+			if !p.Pending[x] {
 				return false
 			}
 		default:

@@ -13,12 +13,19 @@ import (
 // hasPathOf reports whether some arcs that pass a test lead from one node to another. Unlike the method path, it counts
 // no work.
 func (g *graph) hasPathOf(from, to int32, allowed func(arc) bool) bool {
-	predecessors := func(x int32, visit func(y, label int32)) {
-		for _, a := range algo.Filter(g.into[x], allowed) {
-			visit(a.from, 0)
+	reached := make([]bool, len(g.into))
+	for queue := []int32{to}; len(queue) > 0; queue = queue[1:] {
+		if queue[0] == from {
+			return true
+		}
+		for _, a := range g.into[queue[0]] {
+			if allowed(a) && !reached[a.from] {
+				reached[a.from] = true
+				queue = append(queue, a.from)
+			}
 		}
 	}
-	return from == to || len(algo.ShortestPath(to, from, predecessors)) > 0
+	return false
 }
 
 // assertHardArcsAreHardOrder checks a graph that has only the arcs of hard order. A helper node must not join two

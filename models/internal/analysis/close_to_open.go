@@ -252,9 +252,13 @@ func (f *sharedFile) judgeRead(image *fileImage, read int) (checked bool) {
 // reportRead reports a read that contradicts some changes, of which the first is the latest.
 func (f *sharedFile) reportRead(name string, read int, problem string, changes ...int) {
 	b := f.b
-	var ops []int
+	var ops []int32
 	for _, i := range append(changes, read) {
-		ops = algo.AppendNew(ops, f.sessionOf[i].open, i, f.sessionOf[i].close)
+		for _, op := range []int{f.sessionOf[i].open, i, f.sessionOf[i].close} {
+			if op != noIndex {
+				ops = append(ops, int32(op))
+			}
+		}
 	}
 	writer := f.sessionOf[changes[0]]
 	reader := f.sessionOf[read]
@@ -263,6 +267,6 @@ func (f *sharedFile) reportRead(name string, read int, problem string, changes .
 		reason = fmt.Sprintf("%s had closed the file before %s opened it",
 			decode.NodeOf(b.h, changes[0]), decode.NodeOf(b.h, read))
 	}
-	b.report(true, name, algo.Sorted(algo.Minus(ops, []int{noIndex})),
+	b.report(true, name, algo.Map(algo.SortedSet(ops), func(op int32) int { return int(op) }),
 		"%s %s after %s, and %s", b.when.where(read), problem, b.when.where(changes[0]), reason)
 }

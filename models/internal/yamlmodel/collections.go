@@ -166,7 +166,13 @@ func fileMemberList(in fileIn, out *fileOut) iter.Seq[any] {
 	if !ok || out.v != asSet(out.v) {
 		return nil
 	}
-	return slices.Values(algo.Map(elems, func(v history.Value) any { return v }))
+	return func(yield func(any) bool) {
+		for _, v := range elems {
+			if !yield(v) {
+				return
+			}
+		}
+	}
 }
 
 // The outcomes of a call that is about one element.

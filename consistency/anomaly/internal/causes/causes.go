@@ -155,6 +155,7 @@ func (d *diagnosis) nameAfter(s *story.Story, causes repair.Causes) {
 
 func (d *diagnosis) cause(f repair.Fit) story.Cause {
 	c := story.Cause{Kind: causeKinds[f.Kind].word, F: f.Name, Explained: f.Explained, ExplainsAll: f.Next < 0}
+	isListed := map[int64]bool{}
 	for _, one := range f.Cases {
 		ids := algo.Map(OpsOf(f, one), func(x int32) int64 { return d.e.Subject.ID(d.e.Pool[x]) })
 		if f.Kind == repair.Failed {
@@ -164,7 +165,12 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 		if f.Kind == repair.Stale { // the write that was missed is not at fault
 			ids = ids[:1]
 		}
-		c.Ops = algo.AppendNew(c.Ops, ids...)
+		for _, id := range ids {
+			if !isListed[id] {
+				c.Ops = append(c.Ops, id)
+			}
+			isListed[id] = true
+		}
 	}
 	outcome := "All results are explained"
 	if d.Keys != nil && f.Explained == 1 {
