@@ -224,7 +224,7 @@ var sizes = map[spec.Pattern][]int{
 // pattern checks that the steps make the pattern of these operations.
 func (r *refuter) pattern(name spec.Pattern, ops []int32) error {
 	if n := sizes[name]; n != nil && !slices.Contains(n, len(ops)) || len(ops) == 0 {
-		return fmt.Errorf("expected %d operations", len(ops))
+		return fmt.Errorf("this pattern cannot have %d operations", len(ops))
 	}
 	x, w := ops[len(ops)-1], ops[0]
 	before := r.causes // of the patterns of causality
