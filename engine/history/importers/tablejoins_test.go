@@ -104,6 +104,9 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"an operation and its key in free text", times, row + "a put x 2 10 15\n" + row, "skip= leaves out line 2"},
 		{"an operation that no other row has", times, row + "a DELETE x\n", "skip= leaves out line 2"},
 		{"a key that no other row has", times, row + "a put y 2 10 15\n", "skip= leaves out line 2"},
+		{"both of them", times, row + "a DELETE y 10 15\n", "skip= leaves out line 2"},
+		{"prose after a date", times, row + "2020/01/06 10:00:00 failed to put, retrying\n", quiet},
+		{"prose beside numeric fields", times, row + `{"ts":5,"pid":7,"msg":"connected to the store"}`, quiet},
 		{"prose with a verb and a number", times, row + "connected to the store in 3 ms\n", quiet},
 		{"prose with only an operation or a key", times, row + "put is slow\nk moved, output follows\n", quiet},
 		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, quiet},
@@ -116,7 +119,7 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 	})
 	checkTableCases(t, "f=op", []tableCase{
 		{"free text where there are no keys", times, row + "a put 2 10 15\n" + row, "skip= leaves out line 2"},
-		{"prose where there are no keys", times, row + "put is slow\n", quiet},
+		{"prose where there are no keys", times, row + "put is slow\n10:00:00 load config in 3 ms\n", quiet},
 	})
 }
 

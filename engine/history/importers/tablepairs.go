@@ -7,6 +7,7 @@ package importers
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -115,11 +116,11 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// mentionsOperation reports whether a row names an operation beside a key. For an operation that the log has elsewhere,
-// any number is enough, as it may be a value or a time. The name of a column counts for what the column holds.
+// mentionsOperation reports whether a row names an operation beside a key or two numbers. For an operation that the log
+// has elsewhere, one number is enough. The name of a column counts for what the column holds.
 func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
-		phrase.Join(row.fields, " ", func(e entry) string { return e.key + " " + e.src })
+		phrase.Join(row.fields, " ", func(e entry) string { return e.key + "=" + e.src })
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
@@ -133,13 +134,19 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 		op := r.operationNamed(word)
 		return op.kind != opname.Other || op.HasInput || op.HasOutput
 	}
-	hasNumber := strings.ContainsAny(text, "0123456789")
-	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] }) ||
-		len(r.keyWords) == 0 && hasNumber
+	// A number counts only as a word of its own, and so not in the date with which any line may start.
+	numbers := algo.Filter(strings.Fields(text), isNumeral)
+	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(w string) bool { return r.keyWords[w] && !isNumeral(w) })
 	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) {
-		return hasKey || hasNumber
+		return hasKey || len(numbers) > 0 || slices.ContainsFunc(timeColumns, hasColumn)
 	}
-	return hasKey && slices.ContainsFunc(words, isOperation)
+	return (hasKey || len(numbers) > 1) && slices.ContainsFunc(words, isOperation)
+}
+
+// isNumeral reports whether a word is a number, perhaps with punctuation around it.
+func isNumeral(word string) bool {
+	word = strings.TrimFunc(word, unicode.IsPunct)
+	return word != "" && strings.Trim(word, "0123456789.") == ""
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
