@@ -10,6 +10,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/internal/opname"
+	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/merge"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/internal/pipeline/settings"
@@ -28,10 +30,18 @@ func History(ctx context.Context, path string, o *settings.Options) (*history.Ra
 	if dir := segments.Find(path); len(o.Together) == 0 && how.Content == nil && dir != "" {
 		return readSegments(o, dir, how)
 	}
-	if len(o.Together) == 0 {
-		return importers.Load(path, how)
+	if len(o.Together) > 0 {
+		return merge.Files(append([]string{path}, o.Together...), how, o.OverriddenFields())
 	}
-	return merge.Files(append([]string{path}, o.Together...), how, o.OverriddenFields())
+	h, report, err := importers.Load(path, how)
+	if err != nil || !h.Header.LacksVersions || h.Header.Initial == history.Absent {
+		return h, report, err
+	}
+	if stated := h.Header.Initial; o.InitUnknown || cmp.Or(o.Init, stated) != stated {
+		return nil, nil, errs.Usagef("--init: the conditions in %s were converted for the initial value %s; "+
+			"check the original log instead", path, stated.Text())
+	}
+	return h, report, nil
 }
 
 // vocabulary is the operations of a model, as the reader of tables asks for them.
@@ -75,7 +85,8 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 	}
 	how.Initial = o.Init
 	how.InitialIsUnknown = o.InitUnknown || o.Converting && o.Init == history.Absent // a later check may state any
-	how.ReadsAreFresh = !o.Converting && cmp.Or(o.Definitions.Level.Name, "linearizable") == "linearizable"
+	how.ReadsAreFresh = !o.Converting && cmp.Or(o.Definitions.Level.Name, "linearizable") == "linearizable" &&
+		o.Level != definitions.AllLevels
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin

@@ -168,7 +168,7 @@ func logNames(paths []string) []string {
 func (l nodeLog) checkCompatible(first nodeLog) error {
 	switch {
 	case l.raw.Len()+len(l.raw.Notes) == 0:
-	case l.raw.Header.LacksVersions && l.raw.Format == "native": // CheckVersions has compared tables
+	case l.raw.Header.LacksVersions && l.raw.Format != "table": // tables still have them, for CheckVersions
 		return errors.New("it no longer has the versions that its conditions named, and another file may repeat their " +
 			"values; convert the original logs at once, with pinyon convert --together")
 	case l.raw.Len() > 0 && !l.report.Timed:
