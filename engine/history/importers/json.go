@@ -20,9 +20,8 @@ type jsonRows struct {
 	at  int
 	end int // where the text to read ends
 	// isLazy leaves the objects and arrays in fields as entry.literal, for a caller that wants only parts of them.
-	// That caller must not keep the list of fields, which is reused for the next object.
 	isLazy bool
-	fields []entry
+	fields []entry // of the last object; the next one reuses the list, so no caller may keep it
 
 	// skipsValues leaves all values unparsed. A field then has only its key, and its value as src, which starts at at.
 	skipsValues bool
@@ -52,7 +51,7 @@ func (r *jsonRows) object() ([]entry, error) {
 		return nil, r.src.errorAt(r.at, "expected a JSON object")
 	}
 	r.at++
-	if !r.isLazy || r.fields == nil {
+	if r.fields == nil {
 		r.fields = make([]entry, 0, 8)
 	}
 	es := r.fields[:0]
