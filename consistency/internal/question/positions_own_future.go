@@ -28,7 +28,7 @@ func (s *Subhistory) testOwnFuture(b budget.Budget, ops []int32) error {
 	for key := range byKey.Len() {
 		ofKey := byKey.Of(key)
 		var states []int32 // before each operation of the key; made at the first doubt
-		var model spec.Machine
+		var model spec.Tryer
 		// The reads since the last write see one state, which must do without the later writes of all their processes.
 		ownFuture := map[int]bool{}   // indexes into ofKey
 		writesOf := map[int32][]int{} // by process: the indexes of its writes so far, in the order of their calls
@@ -59,7 +59,7 @@ func (s *Subhistory) testOwnFuture(b budget.Budget, ops []int32) error {
 				continue
 			}
 			if model == nil {
-				model = spec.Deterministic(q.PlainMachines(b.Context(), v)())
+				model = spec.Trying(spec.Deterministic(q.PlainMachines(b.Context(), v)()))
 				states = statesAlong(b, model, model.Init(int32(key)), ofKey)
 			}
 			isSame := false
@@ -81,11 +81,11 @@ func (s *Subhistory) testOwnFuture(b budget.Budget, ops []int32) error {
 }
 
 // statesAlong returns the state before each of ops, and after the last. It skips the operations that are illegal.
-func statesAlong(b budget.Budget, model spec.Machine, state int32, ops []int32) []int32 {
-	states := []int32{state}
+func statesAlong(b budget.Budget, model spec.Tryer, state int32, ops []int32) []int32 {
+	states := append(make([]int32, 0, len(ops)+1), state)
 	for _, op := range ops {
 		b.Check()
-		if next, isLegal := model.Step(state, op); isLegal {
+		if next, isLegal := model.Try(state, op); isLegal {
 			state = next
 		}
 		states = append(states, state)
@@ -95,13 +95,13 @@ func statesAlong(b budget.Budget, model spec.Machine, state int32, ops []int32) 
 
 // endsAlikeWithout reports whether ops lead to the same state without those whose indexes are in leftOut, of which there
 // must be some. states is the result of statesAlong.
-func endsAlikeWithout(b budget.Budget, model spec.Machine, ops, states []int32, leftOut map[int]bool) bool {
+func endsAlikeWithout(b budget.Budget, model spec.Tryer, ops, states []int32, leftOut map[int]bool) bool {
 	indexes := algo.SortedKeys(leftOut)
 	state := states[indexes[0]]
 	for i := indexes[0]; i < len(ops); i++ {
 		b.Check()
 		if !leftOut[i] {
-			if next, isLegal := model.Step(state, ops[i]); isLegal {
+			if next, isLegal := model.Try(state, ops[i]); isLegal {
 				state = next
 			}
 		}
