@@ -29,6 +29,9 @@ func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, pa
 	states := 2*part.States + 10_000 + int64(min(part.Ops, mostToHalve)) // a consistent cut takes about a state per write
 	low, high := 0, n                                                    // up to the first low returns possible, up to the first high not
 	guess, sure := k.shows(part.Proof, stuck)
+	if guess > mostToHalve { // as for a long part that a fast path has refuted
+		return
+	}
 	if sure {
 		high = guess
 	}
