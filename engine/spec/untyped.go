@@ -12,6 +12,7 @@ import (
 	"reflect"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -372,7 +373,7 @@ func newCursor[S any](customStates func() States[S]) cursor {
 			n, fresh = c.numbers.of(c.state)
 		}
 		if fresh {
-			c.states = append(c.states, c.state)
+			c.states = algo.AppendDoubling(c.states, c.state)
 		}
 		return n
 	}}

@@ -65,7 +65,7 @@ func Map[T, U any](list []T, f func(T) U) (mapped []U) {
 func Filter[T any](list []T, holds func(T) bool) (kept []T) {
 	for _, x := range list {
 		if holds(x) {
-			kept = append(kept, x)
+			kept = AppendDoubling(kept, x)
 		}
 	}
 	return kept

@@ -115,7 +115,7 @@ func (l *ledger) collectOffsets() {
 		var more []int64
 		for _, m := range list {
 			if at := l.index(m.offset); m.offset != noOffset && (at == len(l.offsets) || l.offsets[at] != m.offset) {
-				more = append(withSpareCapacity(more), m.offset)
+				more = algo.AppendDoubling(more, m.offset)
 			}
 		}
 		l.offsets = append(l.offsets, more...)
@@ -123,15 +123,6 @@ func (l *ledger) collectOffsets() {
 		l.offsets = slices.Compact(l.offsets)
 	}
 	l.slots = slices.Repeat([]slot{{write: noIndex, read: noIndex}}, len(l.offsets))
-}
-
-// withSpareCapacity doubles the capacity of a full slice. On its own, append grows a long slice by a quarter at a
-// time, and so copies each element about five times.
-func withSpareCapacity[T any](s []T) []T {
-	if len(s) == cap(s) {
-		return slices.Grow(s, len(s))
-	}
-	return s
 }
 
 // index returns the index of the first known offset that is not below offset.

@@ -127,7 +127,7 @@ func stampsOf(b *generator) (stamps []stamp) {
 		default:
 			s.text = text
 		}
-		stamps = append(withSpareCapacity(stamps), s)
+		stamps = algo.AppendDoubling(stamps, s)
 		if slices.ContainsFunc(s.numbers, func(n history.Value) bool { return !decode.IsNumber(n) }) {
 			b.err = b.h.Errorf(i, "want %s as output, got %s", stampDoc, decode.Brief(v))
 			return nil

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
@@ -248,8 +249,7 @@ func (s *streams) offsetOfSend(i int, in history.Literal) (int64, error) {
 // write adds a send to the partition that key names, and returns that partition.
 func (s *streams) write(key string, send observation) *partition {
 	p := s.partition(send.op, key)
-	// withSpareCapacity doubles the capacity of a full slice, which saves copying.
-	p.writes = append(withSpareCapacity(p.writes), send)
+	p.writes = algo.AppendDoubling(p.writes, send)
 	if s.h.Outcome(send.op) == history.OK {
 		s.acknowledgedSends.add(s.when, send.op)
 	}
@@ -430,7 +430,7 @@ func (p *partition) deliver(i int, run *consumerRun, records history.Literal) bo
 		}
 		run.emptyPolls = run.emptyPolls[:0]
 		run.reads = append(run.reads, int32(len(p.reads)))
-		p.reads = append(withSpareCapacity(p.reads), read)
+		p.reads = algo.AppendDoubling(p.reads, read)
 	}
 	return ok
 }

@@ -52,7 +52,7 @@ func (j jumps) with(w when, op int, to int64) jumps {
 		next.soFar = j[n-1].soFar
 	}
 	next.soFar.add(w, op, to)
-	return append(withSpareCapacity(j), next)
+	return algo.AppendDoubling(j, next)
 }
 
 // until adds to bound the jumps that may have happened before op returned.

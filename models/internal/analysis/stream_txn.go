@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // pendingOffset is the offset that a send of a pending transaction was given. It holds only if the transaction
@@ -120,7 +121,7 @@ func (s *streams) receipts() (all []receipt) {
 				sender := ledgerSlot{ledger: &p.ledger, at: at}.writer()
 				if s.sendsAndPolls[sender] && sender != read.op {
 					read.value = p.evidence(at).value // lastPolled has only offsets
-					all = append(withSpareCapacity(all), receipt{observation: read, in: p, sender: sender})
+					all = algo.AppendDoubling(all, receipt{observation: read, in: p, sender: sender})
 				}
 			}
 		}

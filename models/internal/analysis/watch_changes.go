@@ -167,7 +167,7 @@ func (w *watches) changes(r keyRange) *changes {
 	for _, key := range keys {
 		l := w.keys[key]
 		for at := range l.slots {
-			c.known = append(withSpareCapacity(c.known), event{observation: l.evidence(at), key: key})
+			c.known = algo.AppendDoubling(c.known, event{observation: l.evidence(at), key: key})
 		}
 	}
 	algo.SortFunc(c.known, func(a, b event) int { return cmp.Compare(a.offset, b.offset) })

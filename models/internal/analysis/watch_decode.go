@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
@@ -300,7 +301,7 @@ func (w *watches) response(i int, sub *watcher, l history.Literal) error {
 		if e.value == uncomparedValue && w.firstWithoutValue == nil {
 			w.firstWithoutValue = new(i)
 		}
-		sub.events = append(withSpareCapacity(sub.events), e)
+		sub.events = algo.AppendDoubling(sub.events, e)
 		if !e.bookmark {
 			changes := w.ledger(e.key)
 			changes.reads = append(changes.reads, e.observation)

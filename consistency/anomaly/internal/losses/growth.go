@@ -101,6 +101,10 @@ func newGrowth(e *cores.Explorer, s *story.Story) *growth {
 	return g
 }
 
+func (g *growth) add(a addition) { g.adds = algo.AppendDoubling(g.adds, a) }
+
+func (g *growth) observe(o observation) { g.observations = algo.AppendDoubling(g.observations, o) }
+
 // addRemover records that x may remove value from cell, or any element if value is Absent.
 func (g *growth) addRemover(x, cell int32, value history.Value) {
 	g.removers[scope.Element{Cell: cell, Value: value}] = append(g.removers[scope.Element{Cell: cell, Value: value}], x)
@@ -132,11 +136,10 @@ func growingCells(e *cores.Explorer, g *growth, cells map[int32]bool) {
 			}
 			switch s.Kind {
 			case spec.CellAppend, spec.CellInsert:
-				g.adds = append(g.adds, addition{op: int32(x), Element: scope.Element{Cell: s.Cell, Value: s.Value}})
+				g.add(addition{op: int32(x), Element: scope.Element{Cell: s.Cell, Value: s.Value}})
 				g.appendOnly = s.Kind == spec.CellAppend
 			case spec.CellReadList, spec.CellReadSet:
-				g.observations = append(g.observations,
-					observation{op: int32(x), cell: s.Cell, shows: fixedElements(s.List...)})
+				g.observe(observation{op: int32(x), cell: s.Cell, shows: fixedElements(s.List...)})
 			}
 		}
 	}
@@ -154,19 +157,18 @@ func growingSet(e *cores.Explorer, g *growth, kinds []spec.MemberKind) {
 		member := e.Input(x)
 		switch kind {
 		case spec.MemberEnter, spec.MemberPut:
-			g.adds = append(g.adds, addition{op: x, Element: scope.Element{Cell: key, Value: member}, slot: member})
+			g.add(addition{op: x, Element: scope.Element{Cell: key, Value: member}, slot: member})
 		case spec.MemberLeave, spec.MemberDrop:
 			g.addRemover(x, key, member)
 		}
 		switch {
 		case !e.Completed(x):
 		case kind == spec.MemberIn || kind == spec.MemberLeave:
-			g.observations = append(g.observations,
-				observation{op: x, cell: key, slot: member, shows: fixedElements(member)})
+			g.observe(observation{op: x, cell: key, slot: member, shows: fixedElements(member)})
 		case kind == spec.MemberOut || kind == spec.MemberEnter:
-			g.observations = append(g.observations, observation{op: x, cell: key, slot: member, shows: fixedElements()})
+			g.observe(observation{op: x, cell: key, slot: member, shows: fixedElements()})
 		case kind == spec.MemberOther:
-			g.observations = append(g.observations, observation{op: x, cell: key, shows: elementsOf(e.Output(x))})
+			g.observe(observation{op: x, cell: key, shows: elementsOf(e.Output(x))})
 		}
 	}
 }
@@ -188,18 +190,16 @@ func growingLog(e *cores.Explorer, g *growth) {
 			if at, ok := out.Int64(); ok && answered {
 				add.slot = out
 				add.minIndex = at
-				g.observations = append(g.observations,
-					observation{op: x, cell: key, firstIndex: at, shows: fixedElements(in)})
+				g.observe(observation{op: x, cell: key, firstIndex: at, shows: fixedElements(in)})
 			}
-			g.adds = append(g.adds, add)
+			g.add(add)
 		case verb == "trim":
 			g.addRemover(x, key, history.Absent)
 		case !answered:
 		case verb == "get":
-			g.observations = append(g.observations,
-				observation{op: x, cell: key, slot: in, shows: fixedElements(cmp.Or(out, history.Null))})
+			g.observe(observation{op: x, cell: key, slot: in, shows: fixedElements(cmp.Or(out, history.Null))})
 		default:
-			g.observations = append(g.observations, observation{op: x, cell: key, firstIndex: from, shows: elementsOf(out)})
+			g.observe(observation{op: x, cell: key, firstIndex: from, shows: elementsOf(out)})
 		}
 	}
 }
@@ -215,7 +215,7 @@ func growingText(e *cores.Explorer, g *growth, a spec.Appends) {
 	for _, x := range e.Pool {
 		e.Pace.Check()
 		if piece, ok := a.Piece(x); ok && piece != "" {
-			g.adds = append(g.adds, addition{op: x, Element: scope.Element{Cell: e.View.Key[x], Value: known.Add(piece)}})
+			g.add(addition{op: x, Element: scope.Element{Cell: e.View.Key[x], Value: known.Add(piece)}})
 		} else if !ok && e.IsUpdate(x) {
 			writes = append(writes, x)
 		}
@@ -234,7 +234,7 @@ func growingText(e *cores.Explorer, g *growth, a spec.Appends) {
 		e.Pace.Check()
 		if text, ok := textOf(r.Found[x]); ok && e.Completed(x) {
 			texts = append(texts, text)
-			g.observations = append(g.observations, observation{
+			g.observe(observation{
 				op:    x,
 				cell:  e.View.Key[x],
 				shows: func() ([]history.Value, bool) { return known.Split(text) },

@@ -74,7 +74,7 @@ func newLossFinder(e *cores.Explorer, g *growth) *lossFinder {
 		e:                   e,
 		growth:              g,
 		realTime:            order.RealTime(e.View, order.Span{}),
-		lastSeenBy:          map[scope.Element]*evaluatedObservation{},
+		lastSeenBy:          make(map[scope.Element]*evaluatedObservation, len(g.adds)),
 		evaluated:           map[scope.Element][]*evaluatedObservation{},
 		latestRemoverReturn: map[scope.Element][]int64{},
 	}
@@ -109,13 +109,14 @@ func (l *lossFinder) evaluateObservations() {
 		}
 		adder[a.Element] = a.op
 	}
-	algo.SortStableFunc(l.observations, func(a, b observation) int { return l.e.ByReturn(b.op, a.op) })
-	for i, work := 0, cores.MaxPass; i < len(l.observations) && work > 0 && !l.e.Case.Budget.Stopped(); i++ {
-		s := &evaluatedObservation{
-			observation:    &l.observations[i],
-			newestAddition: -1,
-			minFirstIndex:  l.observations[i].firstIndex,
-		}
+	// Observations are large, so their indexes are sorted.
+	latestFirst := algo.Identity(len(l.observations))
+	algo.Sort32StableFunc(latestFirst, func(a, b int32) int {
+		return l.e.ByReturn(l.observations[b].op, l.observations[a].op)
+	})
+	for i, work := 0, cores.MaxPass; i < len(latestFirst) && work > 0 && !l.e.Case.Budget.Stopped(); i++ {
+		o := &l.observations[latestFirst[i]]
+		s := &evaluatedObservation{observation: o, newestAddition: -1, minFirstIndex: o.firstIndex}
 		var values []history.Value
 		values, s.certain = s.shows()
 		work -= 1 + len(values)

@@ -220,7 +220,7 @@ func cellUses(sc *scope.Scope, m spec.Machine) (cells []usedCell) {
 				}
 				cells = append(cells, usedCell{name: name})
 			}
-			cells[i].uses = append(cells[i].uses, opStep{op: x, CellUse: s})
+			cells[i].uses = algo.AppendDoubling(cells[i].uses, opStep{op: x, CellUse: s})
 		}
 	}
 	return cells
@@ -293,7 +293,8 @@ func guessCell(sc *scope.Scope, uses []opStep, round int) history.Value {
 	for _, u := range uses {
 		switch call, ok := written[u.Value]; {
 		case !u.Kind.Updates():
-			if sc.Completed(u.op) {
+			// Only the guess for a set looks at more than the first reads.
+			if sc.Completed(u.op) && (len(reads) < maxReadsPerCell || reads[0].Kind == spec.CellReadSet) {
 				reads = append(reads, u)
 			}
 		case u.Kind == spec.CellAdd:

@@ -172,7 +172,7 @@ func (s *search) countChances(results int32) tally {
 		if s.WritesBack && n.changes() && slices.Contains(s.partners, d.nameOf(n.op)) && d.overlapsCallOf(n.op, s.Name) {
 			total.undoable++
 		}
-		s.chancesUpTo = append(s.chancesUpTo, total)
+		s.chancesUpTo = algo.AppendDoubling(s.chancesUpTo, total)
 	}
 	d.Spend(int64(len(s.guide) - valid))
 	at := sort.Search(len(s.guide), func(i int) bool { return s.guide[i].results >= results })

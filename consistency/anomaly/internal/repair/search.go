@@ -143,7 +143,7 @@ func (s *search) setGuide() {
 	var added []*node
 	n := s.best
 	for ; n != nil && (int(n.length) >= len(s.guide) || s.guide[n.length] != n); n = n.parent {
-		added = append(added, n)
+		added = algo.AppendDoubling(added, n)
 	}
 	shared := int(s.best.length) + 1 - len(added)
 	for _, dropped := range s.guide[shared:] {
