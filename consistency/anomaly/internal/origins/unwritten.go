@@ -242,6 +242,7 @@ func nearMiss(read history.Value) func(written history.Value) string {
 // SwappedForItself reports whether a swap on the key of x both found and wrote the value. It counts as a read.
 func SwappedForItself(e *cores.Explorer, x int32, value history.Value) bool {
 	return e.HasValues() && slices.ContainsFunc(e.View.Positions(), func(y int32) bool {
-		return e.View.Key[y] == e.View.Key[x] && e.Is(y, "swap") && e.Input(y) == value && e.Output(y) == value
+		// Is takes reflection, so it comes last.
+		return e.View.Key[y] == e.View.Key[x] && e.Input(y) == value && e.Output(y) == value && e.Is(y, "swap")
 	})
 }
