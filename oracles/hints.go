@@ -188,7 +188,9 @@ func (d *document) mayOrderByGTIDs(name string) bool {
 // checkGTIDs returns an error about the first GTID that d cannot compare with the earlier ones of its scope. To compare
 // it anyway could hide a violation, or invent one.
 func (d *document) checkGTIDs(v *history.View) error {
-	names := algo.Filter(v.Hints.Names(), d.mayOrderByGTIDs)
+	names := algo.Filter(v.Hints.Names(), func(name string) bool {
+		return !v.Hints[name].HasOnlyInts() && d.mayOrderByGTIDs(name)
+	})
 	logs := map[string]*gtidLog{}
 	for op := range int32(v.N) {
 		for _, name := range names {

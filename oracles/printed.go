@@ -59,7 +59,7 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 
 // hasPrinted reports whether some hint in c may be a position, but is no integer of 64 bits.
 func hasPrinted(v *history.View, c *history.Column) bool {
-	return slices.ContainsFunc(v.Positions(), func(op int32) bool {
+	return !c.HasOnlyInts() && slices.ContainsFunc(v.Positions(), func(op int32) bool {
 		_, isInt := c.Int(op)
 		_, isList := c.List(op)
 		return !isInt && !isList && printedText(c, op) != ""
@@ -154,6 +154,9 @@ func (d *document) noteUnreadHints(recorded, read *history.View, r *order.Rules)
 	for _, name := range d.sortedHints() {
 		column := recorded.Hints[name]
 		usable := read.Hints[name]
+		if usable == column && column.HasOnlyInts() {
+			continue
+		}
 		for op := range int32(column.Len()) {
 			if _, isInt := usable.Int(op); isInt {
 				continue

@@ -204,6 +204,11 @@ func (c *Column) Has(i int32) bool {
 	return c != nil && c.kind[i] != KindAbsent
 }
 
+// HasOnlyInts reports whether every hint in c is known to be an integer, which takes no pass over the operations.
+func (c *Column) HasOnlyInts() bool {
+	return c != nil && len(c.strings)+len(c.lists)+len(c.objects)+len(c.unusable) == 0
+}
+
 // Unusable returns the value that was recorded for operation i, if none of Int, Str, List and Object does. Examples are
 // a decimal, a Boolean, an integer beyond 64 bits, and a list that contains one of these.
 func (c *Column) Unusable(i int32) (Value, bool) {
