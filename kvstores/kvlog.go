@@ -70,11 +70,14 @@ type logView struct {
 // logNode is one node: a replica of what is final and of the view, and a
 // sequencer where the view names it.
 type logNode struct {
-	*circle
-	raft  *raftNode
-	keyed bool          // it is kvskyros
-	kick  chan struct{} // somebody waits for the tail to be made final
-	lazy  atomic.Bool   // for tests: nothing is made final of its own accord
+	config Config
+	raft   *raftNode
+	keyed  bool            // it is kvskyros
+	ctx    context.Context // ends when the node closes
+	cancel context.CancelFunc
+	work   sync.WaitGroup
+	kick   chan struct{} // somebody waits for the tail to be made final
+	lazy   atomic.Bool   // for tests: nothing is made final of its own accord
 
 	mutex   sync.Mutex
 	changed chan struct{} // closed, and made anew, when what follows changes
@@ -85,7 +88,7 @@ type logNode struct {
 	finalIn map[string]int64 // by ID, the view in which a final record was sent
 	view    logView
 	ended   context.Context // done when the view ends
-	endView context.CancelFunc
+	end     context.CancelFunc
 	seq     sequencer
 }
 
@@ -98,19 +101,20 @@ type logStep struct {
 }
 
 func newLogNode(c Config, keyed bool) (*logNode, error) {
-	n := &logNode{circle: newCircle(c), keyed: keyed, data: Machine{}, kick: make(chan struct{}, 1),
-		changed: make(chan struct{}), finalIn: map[string]int64{}}
+	n := &logNode{config: c, keyed: keyed, data: Machine{}, kick: make(chan struct{}, 1), changed: make(chan struct{}),
+		finalIn: map[string]int64{}}
 	if err := n.seq.open(c.Dir); err != nil {
 		return nil, err
 	}
-	n.ended, n.endView = context.WithCancel(n.life)
+	n.ctx, n.cancel = context.WithCancel(context.Background())
+	n.ended, n.end = context.WithCancel(n.ctx)
 	var err error
 	n.raft, err = newRaftNode(c, raftFlavor{entry: raftHints, read: raftHints, observe: n.observe})
 	if err != nil {
 		return nil, errors.Join(err, n.seq.log.close())
 	}
-	n.manage()
-	n.spawn(n.order)
+	n.work.Go(n.manage)
+	n.work.Go(n.order)
 	return n, nil
 }
 
@@ -137,8 +141,8 @@ func (n *logNode) observe(p placed) {
 		n.view = *s.Next
 		n.view.Base = int64(len(n.final))
 		n.seq.begin(n.view)
-		n.endView()
-		n.ended, n.endView = context.WithCancel(n.life)
+		n.end()
+		n.ended, n.end = context.WithCancel(n.ctx)
 	}
 	n.seq.forget(n.finalIn)
 	close(n.changed)
@@ -150,7 +154,7 @@ func (n *logNode) wait(ctx context.Context, changed <-chan struct{}) bool {
 	select {
 	case <-changed:
 	case <-time.After(viewLook):
-	case <-n.life.Done():
+	case <-n.ctx.Done():
 		return false
 	case <-ctx.Done():
 	}
@@ -206,7 +210,7 @@ func (n *logNode) Do(ctx context.Context, r Request) Reply {
 func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) Reply {
 	record := logRecord{ID: fmt.Sprintf("%s#%d", r.Client, r.Seq), Key: r.Key, Value: value}
 	if r.Client == "" { // nobody who could ask again
-		record.ID = fmt.Sprintf("/%s/%d/%p", n.ID, time.Now().UnixNano(), &record)
+		record.ID = fmt.Sprintf("/%s/%d/%p", n.config.ID, time.Now().UnixNano(), &record)
 	}
 	sent := false
 	for {
@@ -214,13 +218,13 @@ func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) 
 		if sentIn, known := n.finalView(record.ID); known {
 			// It was sent before, and its places in the sequencers' logs say nothing
 			// where another log than the leader's was made final.
-			return n.withHints(okay(nil), map[string]any{"view": sentIn})
+			return n.config.withHints(okay(nil), map[string]any{"view": sentIn})
 		}
 		if len(view.Members) > 0 && n.raft.Status().Ready {
 			sent = true
 			answers := n.spread(ctx, view, record)
 			if hints := n.enough(view, answers); hints != nil {
-				return n.withHints(okay(nil), hints)
+				return n.config.withHints(okay(nil), hints)
 			}
 			if n.keyed && answers[0].Taken && n.flushed(ctx, view, r.Key) {
 				n.raft.Do(ctx, Request{F: "get", Key: "log"}) // then it is final here too
@@ -261,9 +265,9 @@ func (n *logNode) spread(ctx context.Context, view logView, record logRecord) []
 	defer cancel()
 	q := appendQuestion{view.Number, record}
 	return together(view.Members, func(id string) (a appendAnswer) {
-		if id == n.ID {
+		if id == n.config.ID {
 			return n.take(q)
-		} else if n.Peers.Call(ctx, id, "append", q, &a) != nil {
+		} else if n.config.Peers.Call(ctx, id, "append", q, &a) != nil {
 			return appendAnswer{}
 		}
 		return a
@@ -276,7 +280,7 @@ func (n *logNode) enough(view logView, answers []appendAnswer) map[string]any {
 	if n.keyed {
 		return n.durable(view, answers)
 	}
-	places := slices.Repeat([]int64{answers[0].Index}, len(n.Nodes))
+	places := slices.Repeat([]int64{answers[0].Index}, len(n.config.Nodes))
 	for i, a := range answers {
 		if !a.Taken {
 			return nil
@@ -291,7 +295,7 @@ func (n *logNode) column(leader, id string) int {
 	if id == leader {
 		return 0
 	}
-	others := slices.DeleteFunc(slices.Clone(n.Nodes), func(x string) bool { return x == leader })
+	others := slices.DeleteFunc(slices.Clone(n.config.Nodes), func(x string) bool { return x == leader })
 	return 1 + slices.Index(others, id)
 }
 
@@ -336,7 +340,7 @@ func (n *logNode) answer(f string, at int64) Reply {
 	case at < end:
 		out = n.final[at]
 	}
-	return n.withHints(okay(out), map[string]any{"view": n.view.Number, "idx": end - 1})
+	return n.config.withHints(okay(out), map[string]any{"view": n.view.Number, "idx": end - 1})
 }
 
 // Status says who leads the view.
@@ -350,7 +354,9 @@ func (n *logNode) Status() Status {
 
 // Close stops everything.
 func (n *logNode) Close() error {
-	err := errors.Join(n.circle.Close(), n.raft.Close())
+	n.cancel()
+	err := n.raft.Close()
+	n.work.Wait()
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	return errors.Join(err, n.seq.log.close())

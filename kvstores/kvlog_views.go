@@ -12,17 +12,17 @@ import (
 // order makes the leader's tail final, now and then and when somebody asks.
 func (n *logNode) order() {
 	tick := time.Tick(lazyOrder)
-	client := fmt.Sprintf("order/%s/%d", n.ID, time.Now().UnixNano())
+	client := fmt.Sprintf("order/%s/%d", n.config.ID, time.Now().UnixNano())
 	for seq := int64(1); ; seq++ {
 		ticked := false
 		select {
-		case <-n.life.Done():
+		case <-n.ctx.Done():
 			return
 		case <-tick:
 			ticked = true
 		case <-n.kick:
 			if n.keyed { // reads of keys come in numbers, so wait for more that a round of Raft could serve
-				sleep(n.life, orderPause)
+				sleep(n.ctx, orderPause)
 			}
 		}
 		n.mutex.Lock()
@@ -34,14 +34,14 @@ func (n *logNode) order() {
 		mine := n.leads() && n.seq.view.Number == n.view.Number
 		n.mutex.Unlock()
 		if mine && len(step.Records) > 0 {
-			n.raft.Do(n.life, Request{Client: client, Seq: seq, F: "put", Key: "log", In: marshal(step)})
+			n.raft.Do(n.ctx, Request{Client: client, Seq: seq, F: "put", Key: "log", In: marshal(step)})
 		}
 	}
 }
 
 // leads: this node leads the view, and Raft; the mutex is held.
 func (n *logNode) leads() bool {
-	return n.view.Leader == n.ID && n.raft.Status().Leader == n.ID
+	return n.view.Leader == n.config.ID && n.raft.Status().Leader == n.config.ID
 }
 
 // flushQuestion asks the leader of a view to make its records of a key final, or
@@ -54,13 +54,13 @@ type flushQuestion struct {
 // flushed asks the leader of the view, and reports whether it has done so.
 func (n *logNode) flushed(ctx context.Context, view logView, key string) bool {
 	q := flushQuestion{view.Number, key}
-	if view.Leader == n.ID {
+	if view.Leader == n.config.ID {
 		return n.flushHere(ctx, q)
 	}
 	ctx, cancel := n.within(ctx, view, 2*memberLimit)
 	defer cancel()
 	var done bool
-	return n.Peers.Call(ctx, view.Leader, "flush", q, &done) == nil && done
+	return n.config.Peers.Call(ctx, view.Leader, "flush", q, &done) == nil && done
 }
 
 // flushHere waits until everything asked for that this node holds now is final.
@@ -89,27 +89,32 @@ func (n *logNode) flushHere(ctx context.Context, q flushQuestion) bool {
 	}
 }
 
-// manage starts a background task. It begins a new view where this node leads Raft and the view is another's,
+// manage begins a new view where this node leads Raft and the view is another's,
 // or cannot go on.
 func (n *logNode) manage() {
-	client := fmt.Sprintf("view/%s/%d", n.ID, time.Now().UnixNano())
-	var seq, missed int64
-	n.every(viewLook, func() {
-		seq++
-		if n.raft.Status().Leader != n.ID {
+	tick := time.Tick(viewLook)
+	client := fmt.Sprintf("view/%s/%d", n.config.ID, time.Now().UnixNano())
+	missed := 0
+	for seq := int64(1); ; seq++ {
+		select {
+		case <-n.ctx.Done():
 			return
+		case <-tick:
+		}
+		if n.raft.Status().Leader != n.config.ID {
+			continue
 		}
 		view, _ := n.now()
-		if view.Leader == n.ID && n.canGoOn(view) {
+		if view.Leader == n.config.ID && n.canGoOn(view) {
 			missed = 0
-			return
+			continue
 		}
-		if missed++; view.Leader == n.ID && missed < 2 {
-			return // perhaps only a moment
+		if missed++; view.Leader == n.config.ID && missed < 2 {
+			continue // perhaps only a moment
 		}
 		missed = 0
 		n.begin(client, seq)
-	})
+	}
 }
 
 func sorted(list []string) []string { return slices.Sorted(slices.Values(list)) }
@@ -125,9 +130,9 @@ func (n *logNode) canGoOn(view logView) bool {
 		return true
 	}
 	var isSealed atomic.Bool
-	here := n.ask(n.life, func(ctx context.Context, id string) bool {
+	here := n.ask(n.ctx, sealLimit, func(ctx context.Context, id string) bool {
 		var sealed int64
-		answered := id == n.ID || n.Peers.Call(ctx, id, "here", nil, &sealed) == nil
+		answered := id == n.config.ID || n.config.Peers.Call(ctx, id, "here", nil, &sealed) == nil
 		if sealed >= view.Number {
 			isSealed.Store(true)
 		}
@@ -144,16 +149,16 @@ func (n *logNode) lastSealed() int64 {
 }
 
 // ask asks all nodes at once and returns those for which it went well.
-func (n *logNode) ask(ctx context.Context, question func(context.Context, string) bool) []string {
-	ctx, cancel := context.WithTimeout(ctx, sealLimit)
+func (n *logNode) ask(ctx context.Context, limit time.Duration, question func(context.Context, string) bool) []string {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	good := together(n.Nodes, func(id string) bool { return question(ctx, id) })
-	return slices.DeleteFunc(sorted(n.Nodes), func(id string) bool { return !good[slices.Index(n.Nodes, id)] })
+	good := together(n.config.Nodes, func(id string) bool { return question(ctx, id) })
+	return slices.DeleteFunc(sorted(n.config.Nodes), func(id string) bool { return !good[slices.Index(n.config.Nodes, id)] })
 }
 
 // begin ends the view and begins the next one, if a majority answers.
 func (n *logNode) begin(client string, seq int64) {
-	ctx, cancel := context.WithTimeout(n.life, 2*time.Second)
+	ctx, cancel := context.WithTimeout(n.ctx, 2*time.Second)
 	defer cancel()
 	// Whatever an earlier leader agreed on is applied here first.
 	if n.raft.Do(ctx, Request{F: "get", Key: "log"}).Outcome != OK {
@@ -164,11 +169,11 @@ func (n *logNode) begin(client string, seq int64) {
 	answers, sealed := map[string]sealAnswer{}, 0
 	sealing, enough := context.WithCancel(ctx)
 	defer enough()
-	members := n.ask(sealing, func(ctx context.Context, id string) bool {
+	members := n.ask(sealing, sealLimit, func(ctx context.Context, id string) bool {
 		var a sealAnswer
-		if id == n.ID {
+		if id == n.config.ID {
 			a = n.seal(view.Number)
-		} else if n.Peers.Call(ctx, id, "seal", view.Number, &a) != nil {
+		} else if n.config.Peers.Call(ctx, id, "seal", view.Number, &a) != nil {
 			return false
 		}
 		mutex.Lock()
@@ -176,22 +181,21 @@ func (n *logNode) begin(client string, seq int64) {
 		if a.Sealed {
 			sealed++
 		}
-		if n.keyed && sealed == n.Majority() { // any majority has what was acknowledged, and nobody is left out
+		if n.keyed && sealed == n.config.Majority() { // any majority has what was acknowledged, and nobody is left out
 			time.AfterFunc(sealGrace, enough)
 		}
 		mutex.Unlock()
 		return a.Sealed
 	})
 	tail, found := n.recover(view, answers)
-	if len(members) < n.Majority() || !slices.Contains(members, n.ID) || !found {
+	if len(members) < n.config.Majority() || !slices.Contains(members, n.config.ID) || !found {
 		return
 	}
 	if n.keyed {
-		members = slices.Clone(n.Nodes) // there are no others, ever
+		members = slices.Clone(n.config.Nodes) // there are no others, ever
 	}
-	members = append([]string{n.ID}, slices.DeleteFunc(members, func(id string) bool { return id == n.ID })...)
-	next := &logView{Number: view.Number + 1, Leader: n.ID, Members: members}
-	step := logStep{View: view.Number, Records: tail, Next: next}
+	members = append([]string{n.config.ID}, slices.DeleteFunc(members, func(id string) bool { return id == n.config.ID })...)
+	step := logStep{View: view.Number, Records: tail, Next: &logView{Number: view.Number + 1, Leader: n.config.ID, Members: members}}
 	n.raft.Do(ctx, Request{Client: client, Seq: seq, F: "put", Key: "log", In: marshal(step)})
 }
 
@@ -203,7 +207,7 @@ func (n *logNode) recover(view logView, answers map[string]sealAnswer) ([]logRec
 	}
 	for _, id := range view.Members {
 		if a := answers[id]; a.Sealed && a.Held {
-			if n.Bug == "reorder-at-failover" {
+			if n.config.Bug == "reorder-at-failover" {
 				slices.Reverse(a.Tail)
 			}
 			return a.Tail, true

@@ -50,7 +50,7 @@ func (n *logNode) doKeyed(ctx context.Context, r Request) Reply {
 		n.mutex.Lock()
 		defer n.mutex.Unlock()
 		hints := map[string]any{"view": n.view.Number, "CIdx": int64(len(n.final)) - 1}
-		return n.withHints(okay(n.data.Get(r.Key)), hints)
+		return n.config.withHints(okay(n.data.Get(r.Key)), hints)
 	})
 }
 
@@ -64,23 +64,23 @@ func (n *logNode) carryOut(r logRecord) {
 
 // supermajority is f + ceil(f/2) + 1 of 2f + 1 replicas.
 func (n *logNode) supermajority() int {
-	f := (len(n.Nodes) - 1) / 2
+	f := (len(n.config.Nodes) - 1) / 2
 	return f + (f+1)/2 + 1
 }
 
 // durable is the hints of a write that the leader and a supermajority have.
 func (n *logNode) durable(view logView, answers []appendAnswer) map[string]any {
-	places, held := slices.Repeat([]int64{-1}, len(n.Nodes)), 0
+	places, held := slices.Repeat([]int64{-1}, len(n.config.Nodes)), 0
 	for i, a := range answers {
 		if a.Taken {
-			places[slices.Index(n.Nodes, view.Members[i])] = a.Index
+			places[slices.Index(n.config.Nodes, view.Members[i])] = a.Index
 			held++
 		}
 	}
 	if !answers[0].Taken || held < n.supermajority() {
 		return nil
 	}
-	return map[string]any{"view": view.Number, "leader": slices.Index(n.Nodes, view.Leader), "DIdx": places}
+	return map[string]any{"view": view.Number, "leader": slices.Index(n.config.Nodes, view.Leader), "DIdx": places}
 }
 
 // recoverKeyed is what the durability logs of a sealed view come to: every
@@ -102,7 +102,7 @@ func (n *logNode) recoverKeyed(answers map[string]sealAnswer) []logRecord {
 		}
 		place = append(place, at)
 	}
-	enough := n.supermajority() + len(place) - len(n.Nodes)
+	enough := n.supermajority() + len(place) - len(n.config.Nodes)
 	var list []logRecord
 	for id, r := range records {
 		if holders[id] >= enough {
@@ -122,7 +122,7 @@ func (n *logNode) recoverKeyed(answers map[string]sealAnswer) []logRecord {
 	})
 	// This bug shows only if a failover finds two writes of a key on a supermajority, and a read
 	// comes before the next write. Such reads are rare if the failover takes over half a second.
-	if n.Bug == "forget-durability-order" {
+	if n.config.Bug == "forget-durability-order" {
 		slices.Reverse(list)
 	}
 	return list

@@ -74,7 +74,7 @@ func TestSkyrosFailover(t *testing.T) {
 }
 
 func TestSkyrosRecovery(t *testing.T) {
-	n := &logNode{circle: newCircle(Config{Nodes: []string{"n1", "n2", "n3", "n4", "n5"}}), keyed: true}
+	n := &logNode{config: Config{Nodes: []string{"n1", "n2", "n3", "n4", "n5"}}, keyed: true}
 	log := func(ids string) sealAnswer {
 		a := sealAnswer{Sealed: true, Held: true}
 		for _, id := range strings.Fields(ids) {
@@ -95,7 +95,7 @@ func TestSkyrosRecovery(t *testing.T) {
 	} {
 		answers := map[string]sealAnswer{}
 		for i, text := range c.logs {
-			answers[n.Nodes[i]] = log(text)
+			answers[n.config.Nodes[i]] = log(text)
 		}
 		var got []string
 		for _, r := range n.recoverKeyed(answers) {
