@@ -103,6 +103,8 @@ type Op struct {
 	// timed says that customIn embeds history.Times, so the model sees the times of the call; see
 	// ObjectSpec.Timed.
 	timed bool
+	// lists says that the operation is a transaction on lists.
+	lists bool
 }
 
 // result is the output of an Op: value for a built-in model, and customOut for a custom one.

@@ -45,6 +45,7 @@ func transactionOp(steps []MicroOp) Op {
 		asked[i] = m.recorded(history.Null)
 		if m.Verb == "append" || m.Verb == "list" {
 			op.Model = "list-append"
+			op.lists = true
 		}
 	}
 	op.In = history.Array(asked...)

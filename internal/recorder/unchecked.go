@@ -121,7 +121,7 @@ func (all resultsByMethod) addTransaction(s script, method string, op loggedOp[*
 		name := method
 		if method == "Update" || method == "View" {
 			name = txnMethods[verb]
-			if verb == "r" && op.in.Model == "list-append" { // the transaction is on lists
+			if verb == "r" && op.in.lists { // the transaction is on lists
 				name = "Txn.List"
 			}
 		}
