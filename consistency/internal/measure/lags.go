@@ -247,6 +247,7 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	// Package lag takes a read to have missed every write that the hints put after it, whichever keys that has changed.
 	isOneKey := !m.question.Subject.OnDemand
 	if isOneKey {
+		k.SkipsFalsePlaces = true
 		strategy.AddHints(k, rules.Hard)
 	}
 	var low history.Lag

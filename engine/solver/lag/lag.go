@@ -67,6 +67,9 @@ const (
 type Key struct {
 	// Reads has an entry for every operation; that of an update has the Sight NoRead.
 	Reads []Read
+	// SkipsFalsePlaces ignores the place of a read on a clock if it lies before the write that the read saw. That suits
+	// a table of lags. For a verdict such a place counts, so that the explanation starts from this read.
+	SkipsFalsePlaces bool
 
 	view *history.View
 	// begin and end are the call and the return of each operation, widened by the clock error. A pending
@@ -304,10 +307,9 @@ func (k *Key) measureByClock(c *order.Clock) {
 		// The read's own place on the clock counts, unless that of its source is earlier in the
 		// same group.
 		source := k.source[r]
-		// A place before the write that the read saw is false, and so says nothing of what the read missed.
-		isAhead := source >= 0 && groupOf(c, source) == groupOf(c, r) && c.Out[r] < c.In[source]
+		isFalse := k.SkipsFalsePlaces && source >= 0 && groupOf(c, source) == groupOf(c, r) && c.Out[r] < c.In[source]
 		for _, x := range [2]int32{source, r} {
-			if x < 0 || c.Out[x] == order.OutNever || x == r && isAhead {
+			if x < 0 || c.Out[x] == order.OutNever || x == r && isFalse {
 				continue
 			}
 			if l := groups[groupOf(c, x)]; l != nil && (l != index || c.Out[x] < q.after) {
