@@ -78,6 +78,11 @@ func driftCases() map[string]preparer {
 			h, _, err := counterThatGoesBack(1, 10_000)
 			return explainedRaw(ctx, h, pinyon.Options{Model: counterModel}, io.Discard), err
 		},
+		"long counter, explained": func(ctx context.Context) (benchedCheck, error) {
+			h, _, err := counterThatGoesBack(1, 60_000)
+			return explainedRaw(ctx, h, pinyon.Options{}, io.Discard), err
+		},
+		"Elle's JSON":                 elleJSON,
 		"transactions, explained":     explained(transactions, "strong-session-read-committed"),
 		"transactions, dry run":       dryRun(transactions),
 		"polls before an older write": pollsBeforeOlderWrite(1000),
@@ -124,6 +129,22 @@ func explainedRaw(ctx context.Context, h *history.Raw, o pinyon.Options, text io
 		r.Report.Context = ctx
 		return r.Report.Verdict, report.Text(text, &r.Report, report.Options{})
 	}
+}
+
+// elleJSON reads and checks a register whose events are in the JSON of elle-cli.
+func elleJSON(ctx context.Context) (benchedCheck, error) {
+	var events bytes.Buffer
+	for i := range 10_000 {
+		f, kind := []string{"write", "read"}[i/2%2], []string{"invoke", "ok"}[i%2]
+		fmt.Fprintf(&events, `{"type":%q,"process":0,"f":%q,"value":%d,"index":%d}`+"\n", kind, f, i/4, i)
+	}
+	return func() (*spec.Verdict, error) {
+		r, err := pinyon.CheckFile(ctx, "-", pinyon.Options{Stdin: &events, Model: "register", Budget: time.Hour})
+		if err != nil {
+			return nil, err
+		}
+		return r.Report.Verdict, nil
+	}, nil
 }
 
 // repeatedID has a generator whose last id is its first again, and so is lower than all the others before it.

@@ -113,6 +113,7 @@ func stampsOf(b *generator) (stamps []stamp) {
 		s, _ := b.Ops[i].Out.Str()
 		return strings.Trim(s, "0123456789") != ""
 	})
+	stamps = make([]stamp, 0, len(ops))
 	for _, i := range ops {
 		s := stamp{op: i}
 		v := b.Ops[i].Out
@@ -127,7 +128,7 @@ func stampsOf(b *generator) (stamps []stamp) {
 		default:
 			s.text = text
 		}
-		stamps = algo.AppendDoubling(stamps, s)
+		stamps = append(stamps, s)
 		if slices.ContainsFunc(s.numbers, func(n history.Value) bool { return !decode.IsNumber(n) }) {
 			b.err = b.h.Errorf(i, "want %s as output, got %s", stampDoc, decode.Brief(v))
 			return nil
