@@ -29,23 +29,27 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 		return nil
 	}
 	later := s.Ops[missed]
-	if e.Registers != nil && e.Registers.Found[x] >= 0 { // the write of the value is the better example
-		if i := slices.IndexFunc(e.Writers(x), isHintedLater); i >= 0 {
-			later = e.Writers(x)[i]
+	seeds := []int32{x, later}
+	if e.Registers != nil && e.Registers.Found[x] >= 0 {
+		// A closure may leave out writes of the value that are too old for the bound, but any of them may fit the hint.
+		writers := e.Writers(x)
+		seeds = append(seeds, writers...)
+		if i := slices.IndexFunc(writers, isHintedLater); i >= 0 { // the write of the value is the better example
+			later = writers[i]
 		}
 	}
-	seeds := []int32{x, later}
 	for _, w := range slices.Backward(e.Updates[e.View.Key[x]]) {
 		if e.Completed(w) && slices.ContainsFunc(e.Hints.Hard, func(s order.Source) bool { return s.Precedes(w, x) }) {
 			seeds = append(seeds, w) // without such a write, the read may have seen an unknown initial value
 			break
 		}
 	}
-	e.Core = e.Closure(seeds)
-	if e.CheckAt(anyLag, e.Core).Kind != spec.Violation ||
-		!cores.Allowed(e.CheckAt(anyLag, cores.Core{Ops: opset.Without(e.Core.Ops, []int32{x})})) {
+	tested := e.Closure(seeds)
+	if e.CheckAt(anyLag, tested).Kind != spec.Violation ||
+		!cores.Allowed(e.CheckAt(anyLag, cores.Core{Ops: opset.Without(tested.Ops, []int32{x})})) {
 		return nil
 	}
+	e.Core = e.Closure([]int32{x, later})
 	e.SupportOracles()
 	s = story.New(e, taxonomy.HintsAgainstValue, x, later, x)
 	s.Links = []story.Link{story.HardLink(e.Scope, x, later)}

@@ -1,7 +1,7 @@
 - rule: "Simulate: runs merge only if their histories are equal."
   file: breadth.go
   old: 's.seen[r.runEnd]; ok {'
-  new: 's.seen[r.runEnd]; ok || r.state < len(s.states)-1 {'
+  new: 's.seen[r.runEnd]; ok || int(r.state) < len(s.states)-1 {'
   test: TestAgainstReference
 
 - rule: "Simulate: a level follows only from stronger ones."
