@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"regexp"
 	"strings"
@@ -104,20 +103,20 @@ func (k Kind) whyKept(p place) error {
 		return fmt.Errorf("%w; choose another name", errors.Unwrap(err))
 	}
 	defer file.Close()
-	if p.info.Size() > 0 && !k.recognizes(file) {
+	if p.info.Size() > 0 && !k.recognizes(file, usualHeader) && !k.recognizes(file, maxHeader) {
 		return fmt.Errorf("it exists, and is not %s that Pinyon wrote; choose another name, or remove the file", k.name)
 	}
 	return nil
 }
 
-// maxHeader is how much of a file recognizes reads. The header of a history includes its initial value.
-const maxHeader = 16 << 20
+// These are the bytes in which an output shows its kind. The header of a history includes its initial value.
+const usualHeader, maxHeader = 64 << 10, 16 << 20
 
-// recognizes reports whether file, which may be compressed, begins like an output of kind k.
-func (k Kind) recognizes(file fs.File) bool {
-	start, _ := io.ReadAll(io.LimitReader(file, maxHeader))
+// recognizes reports whether the first size bytes of file, which may be compressed, begin like an output of kind k.
+func (k Kind) recognizes(file io.ReaderAt, size int64) bool {
+	start, _ := io.ReadAll(io.NewSectionReader(file, 0, size))
 	if unpacked, err := gzip.NewReader(bytes.NewReader(start)); err == nil {
-		start, _ = io.ReadAll(io.LimitReader(unpacked, maxHeader))
+		start, _ = io.ReadAll(io.LimitReader(unpacked, size))
 	}
 	match := regexp.MustCompile(`\A(?:` + k.pattern + `)`).FindSubmatch(start)
 	return len(start) > 0 && match != nil && (len(match) < 3 || bytes.Equal(match[1], match[2]))

@@ -198,3 +198,14 @@ func TestForeignDirIsNoRunDir(t *testing.T) {
 	wantRefusal(t, CheckRecording("history"), "is not the directory of a run")
 	wantFiles(t, files)
 }
+
+func TestAnOutputWithALongHeaderIsReplaced(t *testing.T) {
+	t.Chdir(t.TempDir())
+	header := `{"pinyon":"history","version":1,"initial":"` + strings.Repeat("x", usualHeader) +
+		`","source":"saved by pinyon as a converted history"}` + "\n"
+	for range 2 {
+		if err := Write("file", Converted, func(w io.Writer) error { _, err := io.WriteString(w, header); return err }); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

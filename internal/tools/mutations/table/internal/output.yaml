@@ -1,7 +1,7 @@
 - rule: An output replaces no file of the user.
   file: kinds.go
-  old: 'p.info.Size() > 0 && !k.recognizes(file)'
-  new: 'false && !k.recognizes(file)'
+  old: 'p.info.Size() > 0 && !k.recognizes('
+  new: 'false && !k.recognizes('
   test: TestOnlyOwnFilesAreReplaced
 
 - rule: An output replaces no input, under any of its names.
