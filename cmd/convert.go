@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
@@ -51,6 +52,7 @@ The output replaces only an earlier output of this command. If its name ends in
 }
 
 func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) error {
+	defer check.TuneCollector([]string{path}, 0)()
 	h, imported, err := pinyon.ReadFile(ctx, path, f.options)
 	if err != nil {
 		return err

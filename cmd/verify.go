@@ -53,6 +53,7 @@ runs out, or the verdict is unknown.`,
 			}
 			defer check.LimitMemory(f.options.MaxMemory)()
 			files, proof := files[:len(files)-1], files[len(files)-1]
+			defer check.TuneCollector(files, f.options.MaxMemory)()
 			path := f.histories(files)[0]
 			r, p, err := pinyon.VerifyFile(cmd.Context(), path, proof, f.options)
 			if err != nil {

@@ -65,7 +65,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	if opts.Follow {
 		defer collectRarely()()
 	} else {
-		defer tuneCollector(files, cmp.Or(opts.Checker.MaxMemory, consistency.DefaultMemory()))()
+		defer TuneCollector(files, opts.Checker.MaxMemory)()
 	}
 	opts.Checker.NoAdvice = opts.showsOnlyVerdicts()
 	var results []report.Input

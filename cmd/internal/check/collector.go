@@ -32,8 +32,9 @@ func LimitMemory(budget int64) (restore func()) {
 // hugeFile is the size, in bytes, from which a history takes gigabytes to check.
 const hugeFile = 384 << 20
 
-// tuneCollector adapts the collector to the size of the history files and to the memory budget in bytes.
-func tuneCollector(files []string, budget int64) (restore func()) {
+// TuneCollector adapts the collector to the size of the history files and to the memory budget, as for LimitMemory.
+func TuneCollector(files []string, budget int64) (restore func()) {
+	budget = cmp.Or(budget, consistency.DefaultMemory())
 	size := largestFileSize(files)
 	switch {
 	case os.Getenv("GOGC") != "": // the user's setting wins
