@@ -150,6 +150,10 @@ func (p *piece) replay(placed []int32) error {
 	if p.LogVersions <= 0 {
 		service = spec.ServiceOf(m)
 	}
+	stepper := m
+	if _, isNondeterministic := m.(spec.Nondeterministic); !isNondeterministic {
+		stepper = uncached{spec.Trying(m)}
+	}
 	for _, x := range placed {
 		if limit, isLimited := p.MayMiss(p.view, x); isLimited && lag.missed(x) > limit {
 			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), lag.missed(x), limit+1)
@@ -164,7 +168,7 @@ func (p *piece) replay(placed []int32) error {
 		if !ok {
 			pasts = [][]int32{{m.Init(k)}}
 		}
-		next := p.follow(m, pasts, x, window)
+		next := p.follow(stepper, pasts, x, window)
 		if len(next) == 0 {
 			return p.illegal(x, "the state is "+describe(m, pasts))
 		}
@@ -175,6 +179,12 @@ func (p *piece) replay(placed []int32) error {
 	}
 	return nil
 }
+
+// uncached is a machine that does not remember its steps, which a replay seldom takes twice.
+type uncached struct{ spec.Tryer }
+
+// Step implements spec.Machine.
+func (m uncached) Step(state, op int32) (next int32, isLegal bool) { return m.Try(state, op) }
 
 func (p *piece) illegal(x int32, why string) error {
 	return fmt.Errorf("%s is not legal there: %s", p.name(x), why)
