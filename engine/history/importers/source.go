@@ -70,6 +70,9 @@ func readAll(path string, o *Options) (string, error) {
 	r, size := o.Stdin, 0
 	if o.Content != nil {
 		r = o.Content
+		if inMemory, ok := r.(interface{ Len() int }); ok {
+			size = inMemory.Len()
+		}
 	} else if path != "-" {
 		file, err := os.Open(path)
 		if err != nil {

@@ -44,6 +44,9 @@ func (f *wholeFile) run(ctx context.Context) (*pipeline.Result, error) {
 			f.stop()
 		}
 		lines, err := f.next()
+		if len(f.text)+len(lines) > cap(f.text) {
+			f.text = slices.Grow(f.text, len(f.text)) // append would grow it by a quarter, and so copy it often
+		}
 		f.text = append(f.text, lines...)
 		if err != nil {
 			return pipeline.Failed(f.path, err)
