@@ -342,26 +342,32 @@ func ReadFile(r io.Reader) (*File, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return nil, errors.New("the proof file is empty")
 	}
-	value, err := history.ParseValue(string(text))
-	if err != nil {
-		return nil, fmt.Errorf("the proof file is not JSON: %w", err)
-	}
 	f := &File{}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.DisallowUnknownFields()
-	if err := dec.Decode(f); err != nil {
-		return nil, fmt.Errorf("the proof file: %w", err)
-	}
-	if f.Version != FileVersion {
-		return nil, fmt.Errorf("the proof file has version %d, expected %d", f.Version, FileVersion)
-	}
-	// encoding/json forgives fields that are missing or spelt in other letters;
-	// what it read, written again, must be the same value.
+	decodeErr := dec.Decode(f)
+	// encoding/json forgives fields that are missing, repeated or spelt in other letters; what it read, written again,
+	// must be the same value. Usually it is even the same text, which is much faster to see.
 	again, err := json.Marshal(f)
 	if err != nil {
 		return nil, err
 	}
-	if same, err := history.ParseValue(string(again)); err != nil || same != value {
+	var compact bytes.Buffer
+	isSame := json.Compact(&compact, text) == nil && bytes.Equal(compact.Bytes(), again)
+	if !isSame {
+		value, err := history.ParseValue(string(text))
+		if err != nil {
+			return nil, fmt.Errorf("the proof file is not JSON: %w", err)
+		}
+		same, err := history.ParseValue(string(again))
+		isSame = err == nil && same == value
+	}
+	switch {
+	case decodeErr != nil:
+		return nil, fmt.Errorf("the proof file: %w", decodeErr)
+	case f.Version != FileVersion:
+		return nil, fmt.Errorf("the proof file has version %d, expected %d", f.Version, FileVersion)
+	case !isSame:
 		return nil, errors.New("the proof file has a field that is missing, empty or misspelled")
 	}
 	if initial, err := history.ParseValue(string(f.Initial)); err == nil && f.Initial != nil {

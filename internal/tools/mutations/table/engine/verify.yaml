@@ -156,8 +156,8 @@
 
 - rule: A proof file has every field, spelt exactly.
   file: file.go
-  old: 'err != nil || same != value {'
-  new: 'err != nil || same != value && false {'
+  old: 'isSame = err == nil && same == value'
+  new: 'isSame = err == nil && (same == value || true)'
   test: TestReadFile
 
 - rule: The digest in old proofs stays valid.
