@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
 	"pinyon/engine/history/importers"
 	"pinyon/internal/algo"
@@ -116,6 +117,9 @@ const modifiers = "if not and or all multi batch bulk many range prefix unless n
 // one, unless they are known to change its meaning: GetAll and GetAndTouch are unknown. GetSize is taken for a get,
 // which is only a guess, so doubtVerbs asks about it.
 func (f family) verbOf(name string) string {
+	if !strings.ContainsFunc(name, unicode.IsLetter) { // every cell of a column of numbers may be asked about
+		return ""
+	}
 	if verb := f.verbNamed(logtext.Words(name)); verb != "" {
 		return verb
 	}
