@@ -75,7 +75,7 @@ func (c *clients) get(process history.Value) *client {
 
 // add makes a client of a process.
 func (c *clients) add(process history.Value) {
-	c.list = append(c.list, client{open: -1, process: -1})
+	c.list = algo.AppendDoubling(c.list, client{open: -1, process: -1})
 	c.number.set(process, int32(len(c.list)))
 }
 
@@ -384,7 +384,7 @@ func (b *builder) name(ev *event, c *client) error {
 	}
 	c.retired = 0
 	c.process = int32(len(b.h.Processes))
-	b.h.Processes = append(b.h.Processes, name)
+	b.h.Processes = algo.AppendDoubling(b.h.Processes, name)
 	return nil
 }
 
