@@ -128,7 +128,10 @@ func stepMistakes() []mistake {
 	const two = `{"at":"2s","for":"1s",`
 	return []mistake{
 		{step(two), "x:3: unexpected end of line; expected a field name"},
-		{step(two + `"kind":"pause","nodes":["n1"]`), "x:3: unexpected end of line; expected the end of the object"},
+		{step(two + `"kind":"pause","nodes":["n1"]`), "x:3: unexpected end of line; expected a field name or the end of the object"},
+		{step(two + `"kind":"pause" "nodes":["n1"]}`), `x:3: invalid character '"' after object value`},
+		{step(two + `"kind":pause}`), "x:3: kind: invalid character 'p' at start of value; expected a JSON value"},
+		{step(two + `7:1}`), "x:3: object member name must be a string; expected a field name"},
 		{step(two + `"kind":"pause","nodes":["n1"]} {}`), "x:3: trailing data after the object; expected the end of the line"},
 		{step(""), "x:3: unexpected end of line; expected a JSON object"},
 		{step(two + `"kind":"pause","nods":["n1"]}`), `x:3: unknown field "nods"; expected at, for, kind, way, links, nodes, delay, jitter, bytes_per_second, offset`},

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -132,20 +133,18 @@ func object(text []byte, fields []field) error {
 	if !utf8.Valid(text) {
 		return errors.New("not UTF-8; expected a JSON object in UTF-8")
 	}
-	in := json.NewDecoder(bytes.NewReader(text))
-	if open, err := in.Token(); err != nil || open != json.Delim('{') {
+	in := jsontext.NewDecoder(bytes.NewReader(text), jsontext.AllowDuplicateNames(true)) // member reports them
+	if open, err := in.ReadToken(); err != nil || open.Kind() != '{' {
 		return fmt.Errorf("%s; expected a JSON object", notJSON(err))
 	}
 	seen := map[string]bool{}
-	for in.More() {
+	for in.PeekKind() != '}' {
 		if err := member(in, fields, seen); err != nil {
 			return err
 		}
 	}
-	if _, err := in.Token(); err != nil {
-		return fmt.Errorf("%s; expected the end of the object", notJSON(err))
-	}
-	if _, err := in.Token(); err != io.EOF {
+	_, _ = in.ReadToken() // that brace
+	if _, err := in.ReadToken(); err != io.EOF {
 		return errors.New("trailing data after the object; expected the end of the line")
 	}
 	for _, f := range fields {
@@ -157,12 +156,12 @@ func object(text []byte, fields []field) error {
 }
 
 // member reads one name and its value.
-func member(in *json.Decoder, fields []field, seen map[string]bool) error {
-	token, err := in.Token()
-	name, ok := token.(string)
-	if err != nil || !ok {
-		return fmt.Errorf("%s; expected a field name", notJSON(err))
+func member(in *jsontext.Decoder, fields []field, seen map[string]bool) error {
+	token, err := in.ReadToken()
+	if err != nil {
+		return fmt.Errorf("%s; expected a field name or the end of the object", notJSON(err))
 	}
+	name := token.String()
 	i := slices.IndexFunc(fields, func(f field) bool { return f.name == name })
 	switch {
 	case i < 0:
@@ -171,8 +170,8 @@ func member(in *json.Decoder, fields []field, seen map[string]bool) error {
 		return fmt.Errorf("duplicate field %q; expected it once", name)
 	}
 	seen[name] = true
-	var value json.RawMessage
-	if err := in.Decode(&value); err != nil {
+	value, err := in.ReadValue()
+	if err != nil {
 		return fmt.Errorf("%s: %s; expected a JSON value", name, notJSON(err))
 	}
 	if err := fields[i].read(value); err != nil {
@@ -190,7 +189,7 @@ func notJSON(err error) string {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return "unexpected end of line"
 	}
-	return err.Error()
+	return errors.Unwrap(err).Error() // without the name of the package
 }
 
 func fieldNames(fields []field) string {

@@ -48,6 +48,8 @@ type trouble struct {
 	kind troubleKind
 }
 
+func (t *trouble) Error() string { return t.error.Error() } // so that only the pointer is an error
+
 type troubleKind int
 
 const (
