@@ -105,6 +105,12 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"an operation that no other row has", times, row + "a DELETE x\n", "skip= leaves out line 2"},
 		{"a key that no other row has", times, row + "a put y 2 10 15\n", "skip= leaves out line 2"},
 		{"both of them", times, row + "a DELETE y 10 15\n", "skip= leaves out line 2"},
+		{"between commas", times, row + "a,put,y,2,10,15\n" + row, "skip= leaves out line 2"},
+		{"another operation between commas", times, row + "a,delete,y,10,15\n" + row, "skip= leaves out line 2"},
+		{"a call with units", times, row + "a put(y,2) 10ms 15ms\n" + row, "skip= leaves out line 2"},
+		{"a numeric key", times, strings.Replace(row, `"x"`, "7", 1) + "10:00:01 DELETE /kv/7\n", "skip= leaves out line 2"},
+		{"other names of fields", times, row + `{"cmd":"delete","id":9,"t0":10}`, "skip= leaves out line 2"},
+		{"two times of day", times, row + "a put y v 10:00:00 10:00:01\n", "skip= leaves out line 2"},
 		{"prose after a date", times, row + "2020/01/06 10:00:00 failed to put, retrying\n", quiet},
 		{"prose beside numeric fields", times, row + `{"ts":5,"pid":7,"msg":"connected to the store"}`, quiet},
 		{"prose with a verb and a number", times, row + "connected to the store in 3 ms\n", quiet},
@@ -119,6 +125,8 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 	})
 	checkTableCases(t, "f=op", []tableCase{
 		{"free text where there are no keys", times, row + "a put 2 10 15\n" + row, "skip= leaves out line 2"},
+		{"a call after a date", times, row + "2020-01-06 10:00:00 a write(2) took 5ms\n", "skip= leaves out line 2"},
+		{"other names of fields", times, row + "proc=a cmd=write val=2 t0=10 t1=15\n", "skip= leaves out line 2"},
 		{"prose where there are no keys", times, row + "put is slow\n10:00:00 load config in 3 ms\n", quiet},
 	})
 }

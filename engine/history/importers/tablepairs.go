@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
@@ -116,14 +117,21 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// mentionsOperation reports whether a row names an operation beside a key or two numbers. For an operation that the log
-// has elsewhere, one number is enough. The name of a column counts for what the column holds.
+// timeOfDay matches a time of day with its date and zone, if it has them.
+var timeOfDay = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?`)
+
+// wordAsValue matches the value of a field if that is one word.
+var wordAsValue = lazyregexp.New(`=(\w+|"\w+")`)
+
+// mentionsOperation reports whether a row names an operation beside a key or two numbers. Any digit is enough if the log
+// has that operation elsewhere, or if it is a field's whole value. The name of a column counts for what it holds.
 func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
 		phrase.Join(row.fields, " ", func(e entry) string { return e.key + "=" + e.src })
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
+	text = strings.Replace(text, timeOfDay().FindString(text), " ", 1) // any message may have one
 	words := logtext.Words(text)
 	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
@@ -134,19 +142,16 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 		op := r.operationNamed(word)
 		return op.kind != opname.Other || op.HasInput || op.HasOutput
 	}
-	// A number counts only as a word of its own, and so not in the date with which any line may start.
-	numbers := algo.Filter(strings.Fields(text), isNumeral)
-	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(w string) bool { return r.keyWords[w] && !isNumeral(w) })
-	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) {
-		return hasKey || len(numbers) > 0 || slices.ContainsFunc(timeColumns, hasColumn)
+	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] })
+	values := logtext.Words(strings.Join(wordAsValue().FindAllString(text, -1), ""))
+	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) ||
+		slices.ContainsFunc(values, isOperation) {
+		return hasKey || strings.ContainsAny(text, "0123456789") || slices.ContainsFunc(timeColumns, hasColumn)
 	}
+	// Prose has verbs such as "store" too, and the fields around it have numbers, as in pid=7. Those do not count.
+	parts := strings.FieldsFunc(text, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|/([{"`, c) })
+	numbers := algo.Filter(parts, func(part string) bool { return '0' <= part[0] && part[0] <= '9' })
 	return (hasKey || len(numbers) > 1) && slices.ContainsFunc(words, isOperation)
-}
-
-// isNumeral reports whether a word is a number, perhaps with punctuation around it.
-func isNumeral(word string) bool {
-	word = strings.TrimFunc(word, unicode.IsPunct)
-	return word != "" && strings.Trim(word, "0123456789.") == ""
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
