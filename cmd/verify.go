@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -59,7 +60,7 @@ runs out, or the verdict is unknown.`,
 			if err != nil {
 				return err
 			}
-			return a.answer(strings.Join(files, " + "), p, r)
+			return a.answer(strings.Join(files, " + "), overridden(*p, &f.options), r)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
@@ -69,6 +70,22 @@ runs out, or the verdict is unknown.`,
 	cmd.Flags().StringVar(&maxMemory, "max-memory", "", maxMemoryHelp)
 	a.completeFlags(cmd)
 	return cmd
+}
+
+// overridden returns a proof with the assumptions that flags have replaced. If they differ in any other, the proof is
+// refused.
+func overridden(p verify.File, o *pinyon.Options) *verify.File {
+	if o.InitUnknown {
+		p.Initial, p.InitialUnknown = nil, true
+	} else if o.Init != history.Absent {
+		p.Initial, p.InitialUnknown = []byte(o.Init.Text()), false
+	}
+	if len(o.Ignore) > 0 {
+		p.Ignore = o.Ignore
+	}
+	p.Answers, p.NilRead = cmp.Or(o.Answers, p.Answers), cmp.Or(o.NilRead, p.NilRead)
+	p.Rules.FailCas, p.Rules.Numeric = cmp.Or(o.FailCas, p.Rules.FailCas), cmp.Or(o.Numeric, p.Rules.Numeric)
+	return &p
 }
 
 // answer says what became of the proof.

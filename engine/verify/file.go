@@ -370,7 +370,11 @@ func ReadFile(r io.Reader) (*File, error) {
 	case !isSame:
 		return nil, errors.New("the proof file has a field that is missing, empty or misspelled")
 	}
-	if initial, err := history.ParseValue(string(f.Initial)); err == nil && f.Initial != nil {
+	if f.Initial != nil {
+		initial, err := history.ParseValue(string(f.Initial))
+		if err != nil {
+			return nil, fmt.Errorf("the proof file is not JSON: %w", err)
+		}
 		f.Initial = json.RawMessage(initial.Text()) // WriteFile has indented it, and escaped some characters
 	}
 	return f, nil

@@ -283,4 +283,8 @@ func TestReadFile(t *testing.T) {
 			t.Errorf("%s for %s was read", change[1], change[0])
 		}
 	}
+	twice := strings.Replace(text.String(), `"a": 1`, `"a": 1, "a": 2`, 1)
+	if _, err := verify.ReadFile(strings.NewReader(twice)); err == nil || !strings.Contains(err.Error(), "is not JSON") {
+		t.Errorf("an initial value with a repeated key: %v", err)
+	}
 }
