@@ -84,6 +84,7 @@ func readAges(ctx context.Context, s *spec.Subject, o strategy.Options, refine f
 		part := v.Slice(ops)
 		measured := lag.New(part, s.Machine(ctx, part, false), true)
 		if len(hinted.Hard) > 0 {
+			measured.SkipsFalsePlaces = true
 			strategy.AddHints(measured, hinted.Slice(ops, part).Hard)
 		}
 		refine(measured)
