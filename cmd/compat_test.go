@@ -368,7 +368,7 @@ func TestCompatAdapter(t *testing.T) {
 	eachBaseline(t, "adapter", func(t *testing.T, dir string) {
 		t.Parallel()
 		// It is not stored, because Go leaves a directory with a go.mod out of a release.
-		if err := os.WriteFile(dir+"/adapter/go.mod", []byte("module pinyon\ngo 1.26\n"), 0o666); err != nil {
+		if err := os.WriteFile(dir+"/adapter/go.mod", []byte("module pinyon\ngo 1.27\n"), 0o666); err != nil {
 			t.Fatal(err)
 		}
 		// The folder of the build decides which module "pinyon" is.

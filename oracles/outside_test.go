@@ -39,7 +39,7 @@ func TestProgramOutsideThisModule(t *testing.T) {
 		t.Errorf("the program has %d lines of code, want under 80", lines)
 	}
 	copied("../go.sum", "go.sum")
-	mod := fmt.Sprintf("module outside\n\ngo 1.26\n\nrequire pinyon v0.0.0\n\nreplace pinyon => %s\n", root)
+	mod := fmt.Sprintf("module outside\n\ngo 1.27\n\nrequire pinyon v0.0.0\n\nreplace pinyon => %s\n", root)
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o644); err != nil {
 		t.Fatal(err)
 	}

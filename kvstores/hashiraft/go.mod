@@ -1,6 +1,6 @@
 module pinyon/kvstores/hashiraft
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/hashicorp/raft v1.7.2 // the release in which docs/reference/bugs-found.md reproduces bugs

@@ -25,8 +25,10 @@ func main() {
 	if packages.PrintErrors(all) > 0 || len(all) == 0 {
 		os.Exit(1)
 	}
-	// Leave out the analyzer that go vet of Go 1.26 does not have, so that all systems are held to the same rules.
-	suite := slices.DeleteFunc(vet.Suite, func(a *analysis.Analyzer) bool { return a.Name == "scannererr" })
+	// Leave out the analyzers that go vet of Go 1.27 does not have, so that all systems are held to the same rules.
+	suite := slices.DeleteFunc(vet.Suite, func(a *analysis.Analyzer) bool {
+		return a.Name == "scannererr" || a.Name == "sqlrowserr"
+	})
 	// The other packages are left to go vet on Linux.
 	systemSpecific := slices.DeleteFunc(all, func(p *packages.Package) bool { return !dependsOnSystem(p) })
 	graph, err := checker.Analyze(suite, systemSpecific, nil)
