@@ -40,7 +40,7 @@ func load(t *testing.T, text string) order.Oracle {
 // An oracle that contradicts itself is at fault itself.
 func TestOwnErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"hard: [a.rev <= b.rev]":                                     "oracle x: rule hard 1 orders op 1 before itself (a.rev <= b.rev: 40 <= 40): this is a bug in the oracle, not in the store",
+		"hard: [a.rev <= b.rev]": "oracle x: rule hard 1 orders op 1 before itself (a.rev <= b.rev: 40 <= 40): this is a bug in the oracle, not in the store",
 		"soft: [{name: up, when: a.rev != b.rev || a.idx <= b.idx}]": "oracle x: rule up orders op 1 before itself (a.rev != b.rev || a.idx <= b.idx: -40 <= -40): this is a bug in the oracle, not in the store",
 		"hard: [a.rev < b.rev, a.rev < b.rev || a.idx < b.idx]":      "oracle x: rule hard 2 orders op 1 before op 2 (a.rev < b.rev || a.idx < b.idx: 40 < 41) and op 2 before op 1 (a.rev < b.rev || a.idx < b.idx: -41 < -40): this is a bug in the oracle, not in the store",
 	} {
