@@ -125,30 +125,12 @@ func flagError(cmd *cobra.Command, err error) error {
 		dashes, m = "-", unknownLetters().FindStringSubmatch(err.Error())
 	}
 	if m == nil {
-		return cli.Usagef("%s", flagValue(err))
+		return cli.Usagef("%s", err)
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 	word, _, _ := strings.Cut(m[1], "=")
 	return cli.Usagef("unknown flag %s%s%s", dashes, word, cli.DidYouMean("--"+word, names, cmd.CommandPath()+" --help lists them"))
-}
-
-// flagValue words the error of a flag's value: what Go's parsers say tells
-// nobody what to write.
-func flagValue(err error) string {
-	text := err.Error()
-	for parser, want := range map[string]string{
-		": time: ":               "a duration such as 5s or 200ms",
-		": strconv.ParseInt: ":   "an integer",
-		": strconv.ParseUint: ":  "a non-negative integer",
-		": strconv.ParseFloat: ": "a number",
-		": strconv.ParseBool: ":  "true or false",
-	} {
-		if what, why, ok := strings.Cut(text, parser); ok && !strings.HasSuffix(why, "out of range") {
-			return what + ": expected " + want
-		}
-	}
-	return text
 }
 
 // args wraps cobra's checks of the number of arguments into errors of usage.
