@@ -118,10 +118,10 @@ func (r *tableReader) skipRow(row *tableRow) {
 }
 
 // timeOfDay matches a time of day with its date and zone, if it has them.
-var timeOfDay = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d([.,]\d+)?(Z|[+-]\d\d:?\d\d)?`)
+var timeOfDay = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(\.\d+|,\d{3})?(Z|[+-]\d\d:?\d\d)?`)
 
 // wordAsValue matches the value of a field if that is one word.
-var wordAsValue = lazyregexp.New(`=(\w+|"\w+")`)
+var wordAsValue = lazyregexp.New(`=\w+|[=:] ?"\w+"`)
 
 // mentionsOperation reports whether a row names an operation beside a key or two numbers. Any digit is enough if the log
 // has that operation elsewhere, or if it is a field's whole value. The name of a column counts for what it holds.
@@ -131,7 +131,9 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
-	text = strings.Replace(text, timeOfDay().FindString(text), " ", 1) // any message may have one
+	if times := timeOfDay().FindAllString(text, 2); len(times) == 1 { // any message may have one
+		text = strings.Replace(text, times[0], " ", 1)
+	}
 	words := logtext.Words(text)
 	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
@@ -150,7 +152,9 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	}
 	// Prose has verbs such as "store" too, and the fields around it have numbers, as in pid=7. Those do not count.
 	parts := strings.FieldsFunc(text, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|/([{"`, c) })
-	numbers := algo.Filter(parts, func(part string) bool { return '0' <= part[0] && part[0] <= '9' })
+	numbers := algo.Filter(parts, func(part string) bool {
+		return strings.IndexFunc(strings.TrimLeftFunc(part, unicode.IsPunct), unicode.IsDigit) == 0
+	})
 	return (hasKey || len(numbers) > 1) && slices.ContainsFunc(words, isOperation)
 }
 
