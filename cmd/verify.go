@@ -80,6 +80,9 @@ func overridden(p verify.File, o *pinyon.Options) *verify.File {
 	} else if o.Init != history.Absent {
 		p.Initial, p.InitialUnknown = []byte(o.Init.Text()), false
 	}
+	if o.Model != "" {
+		p.ModelText = "" // only the name is compared
+	}
 	if len(o.Ignore) > 0 {
 		p.Ignore = o.Ignore
 	}
