@@ -31,6 +31,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/quote"
 	"pinyon/models/internal/decode"
 )
 
@@ -288,7 +289,7 @@ func nameWrongBytes(read *byteRun, run spec.Places, want *byteRun) string {
 func extentText(in *extentIn, out *extentOut) string {
 	switch {
 	case in.f == "write":
-		return fmt.Sprintf("write at %d %q", in.From, in.data)
+		return fmt.Sprintf("write at %d %s", in.From, quote.Text(in.data))
 	case in.f == "truncate":
 		return fmt.Sprint("truncate to ", in.From)
 	case in.f == "fsync" && out != nil && out.errno != "":
@@ -296,9 +297,9 @@ func extentText(in *extentIn, out *extentOut) string {
 	case in.f == "fsync":
 		return in.f
 	case in.f == "read" && out != nil && in.Places == allPositions:
-		return fmt.Sprintf("read = %q", out.data)
+		return "read = " + quote.Text(out.data)
 	case in.f == "read" && out != nil:
-		return fmt.Sprintf("read at %s = %q", placesText(in.Places), out.data)
+		return fmt.Sprintf("read at %s = %s", placesText(in.Places), quote.Text(out.data))
 	}
 	return in.f + " at " + placesText(in.Places)
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
+	"pinyon/internal/quote"
 )
 
 // FileVersion is the version of the proof file's format.
@@ -310,7 +311,7 @@ func Digest(s *spec.Subject) string {
 	for i := range int32(v.N) {
 		line = strconv.AppendInt(line[:0], s.ID(i), 10)
 		for _, word := range [...]string{v.ProcessName[v.Process[i]], v.KeyName[v.Key[i]], v.NodeName[v.Node[i]], s.Text(i)} {
-			line = strconv.AppendQuote(append(line, ' '), word)
+			line = quote.Append(append(line, ' '), word)
 		}
 		for _, t := range [...]int64{v.Invoke[i], v.Return[i], v.Call[i], v.Ret[i]} {
 			line = strconv.AppendInt(append(line, ' '), t, 10)

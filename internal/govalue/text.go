@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/quote"
 )
 
 // Text formats x like %+v, but follows pointers, prints no addresses, and names
@@ -136,7 +137,7 @@ func appendText(b []byte, v reflect.Value, depth int) []byte {
 		return append(b, stringText(v.String())...)
 	case reflect.Slice, reflect.Array:
 		if isBytes(v.Type()) {
-			return strconv.AppendQuote(b, string(v.Bytes()))
+			return quote.Append(b, string(v.Bytes()))
 		}
 		b = append(b, '[')
 		for i := range v.Len() {
@@ -206,7 +207,7 @@ func ownText(v reflect.Value) (string, bool) {
 // stringText formats a string as a recorded value is shown, which needs quotes only where it could be misread.
 func stringText(s string) string {
 	if !utf8.ValidString(s) || s == "nil" {
-		return strconv.Quote(s)
+		return quote.Text(s)
 	}
 	// A recorded value of more than 8 bytes is entered in a global table, which is slow. For a string of simple
 	// characters, the first 8 bytes and the spaces decide whether it gets quotes.

@@ -13,6 +13,8 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
+	"pinyon/internal/quote"
 )
 
 // loadDefinitions sets opts.definitions, and refuses flags that do not suit the model of one of the stores.
@@ -86,7 +88,8 @@ func (opts *Options) hashOfDefinitionFiles() string {
 	if texts == nil {
 		return ""
 	}
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", texts)))
+	quoted := phrase.Join(texts, " ", func(text []byte) string { return quote.Text(string(text)) })
+	return fmt.Sprintf("%x", sha256.Sum256([]byte("["+quoted+"]")))
 }
 
 // withCopiesIn returns options whose model and oracles name the copies in a run's directory, so that the run can be

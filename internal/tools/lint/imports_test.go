@@ -17,7 +17,7 @@ import (
 // layers lists the directories from the bottom up. A package may import its own layer and those before it.
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
-	{"internal/algo", "internal/faultkind", "internal/invariant", "internal/phrase", "internal/lazyregexp", "internal/opname",
+	{"internal/algo", "internal/faultkind", "internal/invariant", "internal/phrase", "internal/lazyregexp", "internal/opname", "internal/quote",
 		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey",
 		"internal/coroutine", "internal/output", "internal/redact"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
@@ -53,7 +53,7 @@ var layers = [][]string{
 // If several directories contain a package, the deepest one applies.
 var restrictions = map[string][]string{
 	// The verifier and the reference implementations must find the engine's bugs, so they share no code with it.
-	"engine/verify":              {"engine/history", "engine/spec", "internal/leveldef", "internal/ondemand", "internal/traits"},
+	"engine/verify":              {"engine/history", "engine/spec", "internal/leveldef", "internal/ondemand", "internal/quote", "internal/traits"},
 	"internal/leveldef":          {"engine/history", "engine/spec"},
 	"engine/brute":               {"engine/history", "engine/spec", "internal/leveldef", "internal/ondemand"},
 	"internal/testkit":           {"engine/history", "engine/spec", "internal/govalue"},
@@ -86,7 +86,7 @@ var external = map[string][]string{
 	"golang.org/x/net":                  {"harness/httpadapter"},
 	"golang.org/x/sys":                  {"harness"},
 	"golang.org/x/term":                 {"cmd"},
-	"golang.org/x/text":                 {"engine/history/importers"},
+	"golang.org/x/text":                 {"engine/history/importers", "internal/quote"},
 	"google.golang.org/protobuf":        {"kvstores"},
 	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},
 }
