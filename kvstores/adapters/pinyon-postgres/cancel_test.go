@@ -18,6 +18,7 @@ func hangingServer(c net.Conn, received func()) {
 		return
 	}
 	backend.Send(&pgproto3.AuthenticationOk{})
+	backend.Send(&pgproto3.BackendKeyData{ProcessID: 1, SecretKey: []byte("key1")}) // without it, nothing can be cancelled
 	backend.Send(&pgproto3.ReadyForQuery{TxStatus: 'I'})
 	_ = backend.Flush()
 	_, _ = backend.Receive()
