@@ -350,7 +350,9 @@ func TestCompatSweep(t *testing.T) {
 
 		// An unfinished one is resumed.
 		old := scratch + "/sweep/earlier-1"
-		must(os.WriteFile(old+"/results.jsonl", []byte(results[0]+"\n"), 0o600))
+		if err := os.WriteFile(old+"/results.jsonl", []byte(results[0]+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
 		if _, err := os.Stat(old + "/planned.json"); err == nil { // without a plan, nothing shows that runs are missing
 			pinyonIn(t, scratch, passes, append(strings.Fields(line)[1:], "--out", old)...)
 			if resumed := linesOf(t, old+"/results.jsonl"); len(resumed) != len(results) || resumed[0] != results[0] {

@@ -64,13 +64,13 @@ func TestRunsLeaveTheStoreAsItWas(t *testing.T) {
 }
 
 func TestHealthyReplicasPassEveryWorkload(t *testing.T) {
-	const read, idle = `consistent: .* holds on \d+ keys(, with oracle \w+)? \(`, `consistent: .*, but n2 served no operation`
+	const read, idle = `consistent: .* holds on \d+ keys(, with oracle \w+)? \(`, `vacuous: .*, but n2 served no operation`
 	const lowered = `(?s)is a replica, the level is read-committed instead of serializable.*consistent: `
 	short := []string{"--ops=150", "--rate=1000", "--duration=1m", "--timeout=20s"}
 	t.Run("redis", func(t *testing.T) {
 		pinyon, urls := build(t, "redis"), startRedis(t).urls
 		for workload, want := range map[string]string{"register": read, "counter": read, "set": read, "queue": idle, "lock": idle, "lease": idle, "stream": idle} {
-			pinyon.expect(0, want, urls, append(short, "--workload", workload)...)
+			pinyon.expect(map[string]int{read: 0, idle: 3}[want], want, urls, append(short, "--workload", workload)...)
 		}
 	})
 	t.Run("postgres", func(t *testing.T) {

@@ -46,7 +46,7 @@ func TestEvictionIsNoViolation(t *testing.T) {
 	pinyon := build(t, "redis")
 	urls, _ := startFullRedis(t, "allkeys-random")
 	const said = `the server evicted keys \(maxmemory-policy allkeys-random\)`
-	pinyon.probe(0, said, urls...)
+	pinyon.probe(3, said, urls...) // vacuous, since an operation on an evicted key cannot be checked
 	for _, workload := range []string{"register", "counter", "set", "queue", "lock", "lease", "stream"} {
 		code, out := pinyon.run(urls, "--workload", workload, "--duration=1s", "--timeout=20s")
 		t.Log(out)

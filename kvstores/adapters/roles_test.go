@@ -116,7 +116,7 @@ func TestWritableRedisReplica(t *testing.T) {
 	}
 
 	pinyon.refuses("n1 is a replica", urls[1])
-	pinyon.probe(0, "n1 is the replica", urls[1], urls[0])
+	pinyon.probe(3, "(?s)n1 is the replica.*n1 served no operation", urls[1], urls[0])
 	expectContents(t, "[k0]", keys(primary), keys(replica))
 
 	// The two change places during a run, and clients stay connected to the old primary.
@@ -156,7 +156,7 @@ func TestPostgreSQLStandby(t *testing.T) {
 	standby := connectPostgres(t, urls[1])
 
 	pinyon.refuses("n1 is a replica", urls[1])
-	pinyon.probe(0, "n1 is the replica", urls[1], urls[0])
+	pinyon.probe(3, "(?s)n1 is the replica.*n1 served no operation", urls[1], urls[0])
 	expectContents(t, "theirs", postgresTables(t, primary), postgresTables(t, standby))
 
 	// A promoted standby keeps the system identifier of its old primary.
