@@ -102,7 +102,7 @@ func TestPausedEtcdMember(t *testing.T) {
 	faults := filepath.Join(t.TempDir(), "faults.yaml")
 	write(t, faults, fmt.Sprintf("faults:\n  - name: pause\n    start: kill -STOP %d\n    stop: kill -CONT %[1]d\n    for: 1500ms\n", members[1].Pid))
 	flags := []string{"--faults", faults, "--duration=3s", "--timeout=500ms"}
-	pinyon.expect(0, `(?s)effect +of pause .*n2 served \d+ of about.*consistent`, urls, flags...)
+	pinyon.expect(0, `(?s)effect +of pause .*n2 served \d+ operations instead of about.*consistent`, urls, flags...)
 	// Whether a read comes before the member has caught up is chance.
 	flags = append(flags, "--option=reads=serializable", "--clients=18", "--keys=1")
 	for range 9 {

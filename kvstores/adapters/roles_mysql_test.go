@@ -120,7 +120,7 @@ func TestReplicaThatAcceptsWrites(t *testing.T) {
 			replica.execute(fmt.Sprintf(dialect.follow, primary.port, password), "START "+dialect.channel)
 			urls := []string{primary.url(store, "monitor"), replica.url(store, "monitor")}
 
-			pinyon.probe(0, "n2 is the replica", urls...)
+			pinyon.probe(3, "(?s)n2 is the replica.*n2 served no operation", urls...)
 			pinyon.expect(0, `(?s)n1 is the replica.*consistent`, []string{urls[1], urls[0]}, shortRun...)
 			pinyon.refuses("n1 is a replica", urls[1])
 			for _, mistake := range []string{"--option=writable=n2", "--option=writable=all"} {
@@ -179,7 +179,7 @@ func TestGaleraIsOneCluster(t *testing.T) {
 	urls := []string{first.url("mariadb", "monitor"), second.url("mariadb", "monitor")}
 
 	pinyon.refuses("nothing shows that they are one cluster", urls[0], apart.url("mariadb", "monitor"))
-	pinyon.probe(0, `(?s)writing at only one node of Galera.*\n +serializable +held`, urls...)
+	pinyon.probe(3, `(?s)writing at only one node of Galera.*\n +serializable +held.*n2 served no operation`, urls...)
 	pinyon.expect(0, `(?s)n2 is the replica.*consistent: read-committed`, urls, shortRun...)
 	pinyon.expect(0, `(?s)can stall every commit.*n2 is mariadb:.*consistent: read-committed`, urls,
 		append(shortRun, "--option=writable=all", "--clients=2")...)

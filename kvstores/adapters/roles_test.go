@@ -297,7 +297,7 @@ func TestMongoDBReplicaSets(t *testing.T) {
 	others, otherContents := mongoReplicaSet(t, 1)
 	pinyon.refuses("only a primary takes writes", urls[1])
 	pinyon.refuses("different stores", urls[0], others[0])
-	pinyon.probe(0, "held", urls[1], urls[0])
+	pinyon.probe(3, "(?s)held.*n1 served no operation", urls[1], urls[0])
 	eventually(t, func(context.Context) error { // a secondary applies the drop after it has acknowledged it
 		if held := contents[1](); strings.Contains(held, "pinyon") {
 			return fmt.Errorf("the secondary holds %s", held)
