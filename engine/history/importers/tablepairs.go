@@ -7,7 +7,6 @@ package importers
 import (
 	"slices"
 	"strings"
-	"unicode"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -117,11 +116,21 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// timeOfDay matches a time of day with its date and zone, if it has them.
-var timeOfDay = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(\.\d+|,\d{3})?(Z|[+-]\d\d:?\d\d)?`)
+var (
+	// timeOfDay may have a date, and then a zone. A comma starts a fraction only if it cannot separate two cells.
+	timeOfDay = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?|` +
+		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?`)
+	dottedNumber = lazyregexp.New(`\d+(\.\d+)*`)
+	wordAsValue  = lazyregexp.New(`=\w+|[=:] ?["']\w+["']`) // the value of a field, if that is one word
+)
 
-// wordAsValue matches the value of a field if that is one word.
-var wordAsValue = lazyregexp.New(`=\w+|[=:] ?"\w+"`)
+// withoutTime removes the time of day from a text that has just one, as any message may.
+func withoutTime(text string) string {
+	if times := timeOfDay().FindAllString(text, 2); len(times) == 1 {
+		return strings.Replace(text, times[0], " ", 1)
+	}
+	return text
+}
 
 // mentionsOperation reports whether a row names an operation beside a key or two numbers. Any digit is enough if the log
 // has that operation elsewhere, or if it is a field's whole value. The name of a column counts for what it holds.
@@ -131,9 +140,7 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
-	if times := timeOfDay().FindAllString(text, 2); len(times) == 1 { // any message may have one
-		text = strings.Replace(text, times[0], " ", 1)
-	}
+	text = withoutTime(text)
 	words := logtext.Words(text)
 	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
@@ -150,12 +157,12 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 		slices.ContainsFunc(values, isOperation) {
 		return hasKey || strings.ContainsAny(text, "0123456789") || slices.ContainsFunc(timeColumns, hasColumn)
 	}
-	// Prose has verbs such as "store" too, and the fields around it have numbers, as in pid=7. Those do not count.
-	parts := strings.FieldsFunc(text, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|/([{"`, c) })
-	numbers := algo.Filter(parts, func(part string) bool {
-		return strings.IndexFunc(strings.TrimLeftFunc(part, unicode.IsPunct), unicode.IsDigit) == 0
-	})
-	return (hasKey || len(numbers) > 1) && slices.ContainsFunc(words, isOperation)
+	namesOperation := func(text string) bool { return slices.ContainsFunc(logtext.Words(text), isOperation) }
+	// Prose has verbs such as "store" too. So if the verb is in a field, the numbers of the other fields do not count.
+	if fields := algo.Filter(row.fields, func(e entry) bool { return namesOperation(e.src) }); len(fields) > 0 {
+		text = withoutTime(phrase.Join(fields, " ", func(e entry) string { return e.src }))
+	}
+	return namesOperation(text) && (hasKey || len(dottedNumber().FindAllString(text, 2)) > 1)
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
