@@ -13,7 +13,7 @@ require (
 	golang.org/x/net v0.65.0 // the HTTP client only: the parser of HTML
 	golang.org/x/sys v0.51.0
 	golang.org/x/term v0.49.0
-	golang.org/x/text v0.45.0 // histories in UTF-16, and the characters of Unicode 15
+	golang.org/x/text v0.45.0 // histories in UTF-16
 	google.golang.org/protobuf v1.36.12 // fixture stores only: the bytes of raft's messages and log entries
 	gopkg.in/yaml.v3 v3.0.1 // oracles; nodes with positions, for errors
 )

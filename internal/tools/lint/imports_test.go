@@ -86,7 +86,7 @@ var external = map[string][]string{
 	"golang.org/x/net":                  {"harness/httpadapter"},
 	"golang.org/x/sys":                  {"harness"},
 	"golang.org/x/term":                 {"cmd"},
-	"golang.org/x/text":                 {"engine/history/importers", "internal/quote"},
+	"golang.org/x/text":                 {"engine/history/importers"},
 	"google.golang.org/protobuf":        {"kvstores"},
 	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},
 }
