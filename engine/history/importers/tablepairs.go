@@ -117,19 +117,22 @@ func (r *tableReader) skipRow(row *tableRow) {
 }
 
 var (
-	// timeOfDay may have a date, and then a zone. A comma starts a fraction only if it cannot separate two cells.
-	timeOfDay = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?|` +
-		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?`)
+	timeOfDay    = lazyregexp.New(`\d\d:\d\d:\d\d`)
+	timestamp    = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?`)
 	dottedNumber = lazyregexp.New(`\d+(\.\d+)*`)
-	wordAsValue  = lazyregexp.New(`=\w+|[=:] ?["']\w+["']`) // the value of a field, if that is one word
+	wordAsValue  = lazyregexp.New(`=[\w-]+|[=:] ?["'][\w-]+["']`) // the value of a field, if that is one word
+	escapedSpace = lazyregexp.New(`\\[nrt]`)
 )
 
-// withoutTime removes the time of day from a text that has just one, as any message may.
-func withoutTime(text string) string {
-	if times := timeOfDay().FindAllString(text, 2); len(times) == 1 {
-		return strings.Replace(text, times[0], " ", 1)
+// plainMessage returns a text with spaces for its escaped line breaks and tabs. It also removes one timestamp, as any
+// message may have one, unless there is another or it is a cell after a comma.
+func plainMessage(text string) string {
+	text = escapedSpace().ReplaceAllString(text, " ")
+	stamp := timestamp().FindString(text)
+	if len(timeOfDay().FindAllString(text, 2)) != 1 || strings.Contains(text, ","+stamp) {
+		return text
 	}
-	return text
+	return strings.Replace(text, stamp, " ", 1)
 }
 
 // mentionsOperation reports whether a row names an operation beside a key or two numbers. Any digit is enough if the log
@@ -140,7 +143,7 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
-	text = withoutTime(text)
+	text = plainMessage(text)
 	words := logtext.Words(text)
 	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
@@ -157,12 +160,13 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 		slices.ContainsFunc(values, isOperation) {
 		return hasKey || strings.ContainsAny(text, "0123456789") || slices.ContainsFunc(timeColumns, hasColumn)
 	}
-	namesOperation := func(text string) bool { return slices.ContainsFunc(logtext.Words(text), isOperation) }
-	// Prose has verbs such as "store" too. So if the verb is in a field, the numbers of the other fields do not count.
-	if fields := algo.Filter(row.fields, func(e entry) bool { return namesOperation(e.src) }); len(fields) > 0 {
-		text = withoutTime(phrase.Join(fields, " ", func(e entry) string { return e.src }))
+	namesOperation := func(text string) bool { return slices.ContainsFunc(logtext.Words(plainMessage(text)), isOperation) }
+	// Prose has verbs such as "store" too. So if only the values of fields have a verb, the other fields do not count.
+	messages := algo.Filter(row.fields, func(e entry) bool { return namesOperation(e.src) })
+	if len(messages) > 0 && !slices.ContainsFunc(row.fields, func(e entry) bool { return namesOperation(e.key) }) {
+		text = plainMessage(phrase.Join(messages, " ", func(e entry) string { return e.src }))
 	}
-	return namesOperation(text) && (hasKey || len(dottedNumber().FindAllString(text, 2)) > 1)
+	return slices.ContainsFunc(words, isOperation) && (hasKey || len(dottedNumber().FindAllString(text, 2)) > 1)
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
