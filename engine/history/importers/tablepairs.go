@@ -117,17 +117,22 @@ func (r *tableReader) skipRow(row *tableRow) {
 }
 
 var (
-	timeOfDay    = lazyregexp.New(`\d\d:\d\d:\d\d`)
-	timestamp    = lazyregexp.New(`(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?`)
+	timeOfDay = lazyregexp.New(`\d\d:\d\d:\d\d`)
+	// Only after a date is +01:00 a zone, and not a duration.
+	timestamp = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?|` +
+		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?`)
 	dottedNumber = lazyregexp.New(`\d+(\.\d+)*`)
 	wordAsValue  = lazyregexp.New(`=[\w-]+|[=:] ?["'][\w-]+["']`) // the value of a field, if that is one word
 	escapedSpace = lazyregexp.New(`\\[nrt]`)
 )
 
-// plainMessage returns a text with spaces for its escaped line breaks and tabs. It also removes one timestamp, as any
-// message may have one, unless there is another or it is a cell after a comma.
-func plainMessage(text string) string {
-	text = escapedSpace().ReplaceAllString(text, " ")
+// wordsInMessage returns the words of a text, both if its backslashes escape white space and if they do not.
+func wordsInMessage(text string) []string {
+	return logtext.Words(text + " " + escapedSpace().ReplaceAllString(text, " "))
+}
+
+// withoutTime removes one timestamp, as any message may have one, unless there is another or it follows a comma.
+func withoutTime(text string) string {
 	stamp := timestamp().FindString(text)
 	if len(timeOfDay().FindAllString(text, 2)) != 1 || strings.Contains(text, ","+stamp) {
 		return text
@@ -143,8 +148,8 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 	if row.table == nil && row.fields == nil {
 		text = phrase.FirstLine(r.src.text[row.at:])
 	}
-	text = plainMessage(text)
-	words := logtext.Words(text)
+	text = withoutTime(text)
+	words := wordsInMessage(text)
 	isThere := func(word string) bool { return slices.Contains(words, word) }
 	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
 	hasColumn := func(name string) bool {
@@ -155,16 +160,16 @@ func (r *tableReader) mentionsOperation(row *tableRow) bool {
 		return op.kind != opname.Other || op.HasInput || op.HasOutput
 	}
 	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] })
-	values := logtext.Words(strings.Join(wordAsValue().FindAllString(text, -1), ""))
+	values := logtext.Words(strings.Join(wordAsValue().FindAllString(text, -1), "")) // delete_item counts too
 	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) ||
 		slices.ContainsFunc(values, isOperation) {
 		return hasKey || strings.ContainsAny(text, "0123456789") || slices.ContainsFunc(timeColumns, hasColumn)
 	}
-	namesOperation := func(text string) bool { return slices.ContainsFunc(logtext.Words(plainMessage(text)), isOperation) }
+	namesOperation := func(text string) bool { return slices.ContainsFunc(wordsInMessage(text), isOperation) }
 	// Prose has verbs such as "store" too. So if only the values of fields have a verb, the other fields do not count.
 	messages := algo.Filter(row.fields, func(e entry) bool { return namesOperation(e.src) })
 	if len(messages) > 0 && !slices.ContainsFunc(row.fields, func(e entry) bool { return namesOperation(e.key) }) {
-		text = plainMessage(phrase.Join(messages, " ", func(e entry) string { return e.src }))
+		text = withoutTime(phrase.Join(messages, " ", func(e entry) string { return e.src }))
 	}
 	return slices.ContainsFunc(words, isOperation) && (hasKey || len(dottedNumber().FindAllString(text, 2)) > 1)
 }
