@@ -119,10 +119,10 @@ func (r *tableReader) skipRow(row *tableRow) {
 var (
 	timeOfDay = lazyregexp.New(`\d\d:\d\d:\d\d`)
 	// Only after a date is +01:00 a zone, and not a duration.
-	timestamp = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d)?|` +
-		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?`)
+	timestamp = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d\b)?|` +
+		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?Z?`)
 	dottedNumber = lazyregexp.New(`\d+(\.\d+)*`)
-	wordAsValue  = lazyregexp.New(`=[\w-]+|[=:] ?["'][\w-]+["']`) // the value of a field, if that is one word
+	wordAsValue  = lazyregexp.New(`=[\w-]+|[=:]( |\\[nrt])?["'][\w-]+["']`) // the value of a field, if that is one word
 	escapedSpace = lazyregexp.New(`\\[nrt]`)
 )
 
