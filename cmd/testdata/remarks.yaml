@@ -423,6 +423,15 @@ level-meaning:
       {"process":0,"f":"txn","in":[["w","x",1]],"out":[["w","x",1]],"invoke":10,"return":15,"outcome":"ok"}
       {"process":1,"f":"txn","in":[["r","x",1]],"out":[["r","x",1]],"invoke":20,"return":25,"outcome":"ok"}
 
+lines-skipped:
+  status: 65
+  check: h.log --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end,unit=ms,skip=
+  files:
+    h.log: |
+      {"client":"a","op":"put","key":"x","value":1,"start":0,"end":5}
+      a overwrote x with 2
+      {"client":"b","op":"get","key":"x","value":1,"start":20,"end":25}
+
 losses-uncounted:
   status: 3
   test: harness/internal/checks TestADemandThatTheWorkloadCannotTestIsNoPass

@@ -50,8 +50,7 @@ func (p Policy) Settle(found spec.Kind, remarks *spec.Remarks) (spec.Kind, error
 	})
 	switch {
 	case questions != nil:
-		return spec.Unknown, fmt.Errorf("%s\n  To accept what Pinyon assumed, add --allow %s",
-			phrase.Join(questions, "\n  ", WithCode), codesOf(questions))
+		return spec.Unknown, p.Ask(questions)
 	case found != spec.Consistent:
 		return found, nil
 	}
@@ -63,6 +62,16 @@ func (p Policy) Settle(found spec.Kind, remarks *spec.Remarks) (spec.Kind, error
 		return spec.Unknown, nil
 	}
 	return spec.Consistent, nil
+}
+
+// Ask returns an error that puts to the user those warnings that p refuses, or nil if there are none.
+func (p Policy) Ask(warnings spec.Remarks) error {
+	refused := warnings.Without(func(r spec.Remark) bool { return !p.refuses(r) })
+	if refused == nil {
+		return nil
+	}
+	return fmt.Errorf("%s\n  To accept what Pinyon assumed, add --allow %s",
+		phrase.Join(refused, "\n  ", WithCode), codesOf(refused))
 }
 
 // whyRefused says why a pass with these warnings does not count, or returns "" if there are none.

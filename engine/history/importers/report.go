@@ -33,6 +33,7 @@ type Report struct {
 	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
 	MayAccuse         []string        // those of Warnings that tell of a reading which can cause a false violation
 	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
+	UnknownLines      []string        // those of Warnings that tell of skipped lines which may be operations
 	Unmatched         []string        // those of Warnings that tell of a part of the mapping which matches nothing
 	AboutOrigin       string          // the one of Warnings that gives Header.TimeOrigin, or ""
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts

@@ -10,7 +10,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
-	"pinyon/internal/logtext"
 )
 
 // tableReader reads rows by a mapping.
@@ -31,8 +30,8 @@ type tableReader struct {
 	nulls       map[string]cell   // answers that may mean null, by their text
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64             // that of opts, less any resolution that it includes
-	hasSkipped  bool              // skip= has left out a row that names no operation
-	keyWords    map[string]bool   // the words in all keys, for skipRow; nil until all rows have been read
+	lastSkipped int32             // the latest line that skip= has left out because it names no operation
+	unknown     []string          // the numbers of such lines, if they have no type either
 	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
@@ -188,13 +187,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
 func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
 	r.warnOfUnmappedConditions()
-	if r.hasSkipped {
-		r.keyWords = map[string]bool{}
-		for i := range h.Len() {
-			maps.Copy(r.keyWords, algo.Set(logtext.Words(h.Op(i).Key)))
-		}
-		_ = r.operationRows(func(*tableRow) error { return nil }) // the table has been read, so there is no error
-	}
+	r.warnOfUnknownLines()
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
 	if names := r.src.besideRows; len(names) > 0 {

@@ -107,7 +107,6 @@ type deriver struct {
 	versions      *versionedValues
 	deliveries    map[receipt]delivery
 	inTransaction map[history.Value]bool // by process
-	operations    map[string]bool        // the names in the rows that are not skipped
 	names         map[string]string      // the results of StatementName
 	cells         map[string]cell        // tableRow.derived, which each row takes over from the one before
 }
@@ -143,7 +142,6 @@ func (d *deriver) nameOf(verb string) string {
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
 	d := &deriver{tableReader: r, cells: map[string]cell{}, names: map[string]string{}, deliveries: map[receipt]delivery{}}
 	d.inTransaction = map[history.Value]bool{}
-	d.operations = map[string]bool{}
 	r.deriver = d
 	if r.m.columns["statement"] != nil && r.m.statements == nil {
 		log := &statementLog{schema: logtext.Schema{}, verbs: map[string]bool{}, parsed: map[string]logtext.Statement{}}
@@ -174,7 +172,6 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 			r.rep.Dropped["the operation "+row.name]++
 			return nil
 		}
-		d.operations[row.name] = true
 		if err := cmp.Or(d.applyReceipt(row), d.applyCondition(row)); err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ func checkTableCases(t *testing.T, common string, cases []tableCase) {
 			if err != nil {
 				got = err.Error()
 			} else {
-				got = show(h) + strings.Join(report.MayHide, "\n") + "(end)"
+				got = show(h) + strings.Join(slices.Concat(report.MayHide, report.UnknownLines), "\n") + "(end)"
 			}
 			if !strings.Contains(got, c.want) {
 				t.Errorf("got\n%s\nwant %s", got, c.want)
@@ -83,75 +83,37 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		times  = "invoke=s,return=e,skip="
 		row    = `{"op":"put","k":"x","s":0,"e":1}` + "\n"
 		logfmt = "op=put k=x s=0 e=1\n"
-		quiet  = "ok @0..1\n(end)"
+		// The usual warning follows the operations at once, so there is no other.
+		unknown = "ok @0..1\nskip= leaves out 1 line that has no op; make sure that no operation in another notation " +
+			"is among them (line "
+		several = "ok @0..1\nskip= leaves out 2 lines that have no op"
 	)
-	events := lines(`{"msg":"hi"}`, `{"t":"call","p":1,"op":"put","k":"x","at":0}`, `{"t":"return","p":1,"at":1}`)
+	events := lines(`{"t":"call","p":1,"op":"put","k":"x","at":0}`, `{"t":"return","p":1,"at":1}`)
 	checkTableCases(t, "f=op,key=k", []tableCase{
 		{"without the user's word", "invoke=s,return=e", row + "done\n", "-:2: the row names no operation; if such"},
-		{"JSON", times, `{"msg":"hi"}` + "\n" + row, quiet},
-		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", quiet},
+		{"nothing to skip", times, row, "ok @0..1\n(end)"},
+		{"JSON", times, `{"msg":"hi"}` + "\n" + row, unknown + "1)"},
+		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", "(line 1, 3)"},
+		{"many lines", times, row + strings.Repeat("hi\n", 12), "(line 2, 3, 4, 5, 6, 7, 8, 9, 10, 11 and 2 more)"},
+		{"rows that are read twice", times + ",in=k,version=s", row + "hi\n", "1 line that has no op"},
 		{"damaged JSON", times, row + `"s":2,"e":3}` + "\n", "expected a JSON object"},
-		{"a banner in brackets", times, "[INFO] starting\n" + row, quiet},
-		{"a banner with braces", times, "config: {nodes: 3}\n" + row + "panic: run({0x1, 0x2})\n", quiet},
+		{"a banner in brackets", times, "[INFO] starting\n" + row, unknown + "1)"},
+		{"a banner with braces", times, "config: {nodes: 3}\n" + row + "panic: run({0x1, 0x2})\n", several},
 		{"JSON after a prefix", times, row + `INFO {"e":3}` + "\n", "if the line is no operation, remove it"},
-		{"prose with a comma in logfmt", times, logfmt + "Leader changed, now n2\n" + logfmt, quiet},
-		{"more prose with commas than logfmt", times, "Nodes: a, b\nSeed: 1, clients: 4\n" + logfmt, quiet},
-		{"logfmt among JSON", times, row + "op=cas k=x\n", "skip= leaves out line 2"},
+		{"prose with a comma in logfmt", times, logfmt + "Leader changed, now n2\n" + logfmt, unknown + "2)"},
+		{"more prose with commas than logfmt", times, "Nodes: a, b\nSeed: 1, clients: 4\n" + logfmt, several},
+		{"logfmt among JSON", times, row + "op=cas k=x\n", unknown + "2)"},
+		{"JSON among logfmt", times, logfmt + row + logfmt, unknown + "2)"},
+		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, unknown + "2)"},
+		{"an operation in free text", times, row + "a overwrote x with 2\n" + row, unknown + "2)"},
+		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, several},
 		{"a list on one line", times, `[{"msg":"hi"},{"k":"x"},` + row + "]", "skip= leaves out line 1"},
-		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, "skip= leaves out line 2"},
-		{"the name of a later operation", times, "PUT done, k: x\n" + row, "skip= leaves out line 1"},
-		{"JSON among logfmt", times, logfmt + row + logfmt, "skip= leaves out line 2"},
-		{"an operation and its key in free text", times, row + "a put x 2 10 15\n" + row, "skip= leaves out line 2"},
-		{"an operation that no other row has", times, row + "a DELETE x\n", "skip= leaves out line 2"},
-		{"a key that no other row has", times, row + "a put y 2 10 15\n", "skip= leaves out line 2"},
-		{"both of them", times, row + "a DELETE y 10 15\n", "skip= leaves out line 2"},
-		{"between commas", times, row + "a,put,y,2,10,15\n" + row, "skip= leaves out line 2"},
-		{"another operation between commas", times, row + "a,delete,y,10,15\n" + row, "skip= leaves out line 2"},
-		{"a call with units", times, row + "a put(y,2) 10ms 15ms\n" + row, "skip= leaves out line 2"},
-		{"a numeric key", times, strings.Replace(row, `"x"`, "7", 1) + "10:00:01 DELETE /kv/7\n", "skip= leaves out line 2"},
-		{"other names of fields", times, row + `{"cmd":"delete","id":9,"t0":10}`, "skip= leaves out line 2"},
-		{"two times of day", times, row + "a put y v 10:00:00 10:00:01\n", "skip= leaves out line 2"},
-		{"numbers in quotes", times, row + "INFO ('a', 'delete', 'y', '10', '15')\n", "skip= leaves out line 2"},
-		{"another operation with two times", times, row + "a,set,v,10:00:00,10:00:01\n", "skip= leaves out line 2"},
-		{"other names, nested", times, row + `{"request":{"cmd":"delete","id":"y","t0":10}}`, "skip= leaves out line 2"},
-		{"a cell after a time", times, row + "a,put,y,10:00:00,250\n", "skip= leaves out line 2"},
-		{"numbers with names", times, row + "a delete y start:10 end:15\n", "skip= leaves out line 2"},
-		{"a range of times", times, row + "a delete y 10:00:00-10:00:01\n", "skip= leaves out line 2"},
-		{"a range of numbers", times, row + "a delete y [10..15]\n", "skip= leaves out line 2"},
-		{"single quotes", times, row + "INFO {'cmd': 'delete', 'id': 9}\n", "skip= leaves out line 2"},
-		{"an operation in a message", times, row + `{"msg":"a delete y 10-15"}`, "skip= leaves out line 2"},
-		{"prose after a fraction", times, row + "2020-01-06 10:00:00,123456 failed to put, retrying\n", quiet},
-		{"prose with an address", times, row + "connected to the store at 127.0.0.1\n", quiet},
-		{"an operation as a field's name", times, row + `{"delete":[10,15],"msg":"to the store"}`, "skip= leaves out line 2"},
-		{"a cell with a unit after a time", times, row + "a,put,y,10:00:00,25 ms\n", "skip= leaves out line 2"},
-		{"a range after a date", times, row + "a delete y 2020-01-06 10:00:00-10:00:01\n", "skip= leaves out line 2"},
-		{"escaped tabs", times, row + `{"msg":"a\tdelete\ty\t10\t15"}`, "skip= leaves out line 2"},
-		{"a name with hyphens", times, row + `{"cmd":"compare-and-set","t0":10}`, "skip= leaves out line 2"},
-		{"a duration after a time", times, row + "a put y 10:00:00+1500us\n", "skip= leaves out line 2"},
-		{"backslashes", times, row + `a\remove\y\10\15` + "\n", "skip= leaves out line 2"},
-		{"a name in capitals", times, row + `{"cmd":"DELETE","t0":10}`, "skip= leaves out line 2"},
-		{"a name in camel case", times, row + `{"cmd":"compareAndSet","t0":10}`, "skip= leaves out line 2"},
-		{"a verb inside a name", times, row + `{"cmd":"delete_item","t0":10}`, "skip= leaves out line 2"},
-		{"a duration after a date", times, row + "a put y 2020-01-06 10:00:00+1500us\n", "skip= leaves out line 2"},
-		{"a zone before a verb", times, row + "10:00:00Zput y 10\n", "skip= leaves out line 2"},
-		{"an escape before a name", times, row + `{"msg":"cmd:\t'delete' 10"}`, "skip= leaves out line 2"},
-		{"prose after a date", times, row + "2020/01/06 10:00:00 failed to put, retrying\n", quiet},
-		{"prose beside numeric fields", times, row + `{"ts":5,"pid":7,"msg":"connected to the store"}`, quiet},
-		{"prose with a verb and a number", times, row + "connected to the store in 3 ms\n", quiet},
-		{"prose with only an operation or a key", times, row + "put is slow\nk moved, output follows\n", quiet},
-		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, quiet},
 		{"logfmt that was being written", times, logfmt + "level=info o", "skip= leaves out line 2"},
 		{"a row with a key", times, row + `{"k":"x"}`, "skip= leaves out line 2"},
 		{"a row with two times", times, row + `{"s":2,"e":3}`, "skip= leaves out line 2"},
-		{"a return needs no name", "process=p,type=t,time=at,skip=", events, quiet},
-		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events, quiet},
-		{"another type", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, quiet},
-	})
-	checkTableCases(t, "f=op", []tableCase{
-		{"free text where there are no keys", times, row + "a put 2 10 15\n" + row, "skip= leaves out line 2"},
-		{"a call after a date", times, row + "2020-01-06 10:00:00 a write(2) took 5ms\n", "skip= leaves out line 2"},
-		{"other names of fields", times, row + "proc=a cmd=write val=2 t0=10 t1=15\n", "skip= leaves out line 2"},
-		{"prose where there are no keys", times, row + "put is slow\n10:00:00 load config in 3 ms\n", quiet},
+		{"a return needs no name", "process=p,type=t,time=at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
+		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
+		{"a type that the user names", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, "ok @0..1\n(end)"},
 	})
 }
 

@@ -6,13 +6,10 @@ package importers
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
-	"pinyon/internal/logtext"
-	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 )
 
@@ -100,78 +97,32 @@ func (r *tableReader) firstText(row *tableRow, names ...string) string {
 	return ""
 }
 
-// skipRow notes a row that names no operation. Only once all operations are known, it also counts the row, and warns if
-// it may be what is left of an operation, or one in another notation.
+// skipRow counts a row that names no operation. Its text cannot show whether it is a harmless message or an operation
+// in another notation, so unless skip= names its type, the user must say that.
 func (r *tableReader) skipRow(row *tableRow) {
-	r.hasSkipped = true
-	if r.keyWords == nil {
-		return
+	if row.line > r.lastSkipped { // the rows may be read several times
+		r.lastSkipped = row.line
+		r.rep.skip(row.line, "no "+r.m.joined("f"))
+		if r.firstText(row, "type", "direction") == "" {
+			r.unknown = append(r.unknown, strconv.Itoa(int(row.line)))
+		}
 	}
-	r.rep.skip(row.line, "no "+r.m.joined("f"))
 	mayBeCutOff := !r.src.isTable && row.line == r.src.line(len(r.src.text)) // JSON would be malformed
 	hasTimes := r.firstText(row, "invoke") != "" && r.firstText(row, "return", "took") != "" && r.m.columns["pair"] == nil
-	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" || r.mentionsOperation(row) {
+	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" {
 		r.warnOnce("skip", r.rep.warnEitherWay, "skip= leaves out line %d, which may be an operation that lacks its "+
-			"name, was cut off or is in another notation; correct or remove that line", row.line)
+			"name or was cut off; correct or remove that line", row.line)
 	}
 }
 
-var (
-	timeOfDay = lazyregexp.New(`\d\d:\d\d:\d\d`)
-	// Only after a date is +01:00 a zone, and not a duration.
-	timestamp = lazyregexp.New(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(\.\d+|,\d+ )?(Z|[+-]\d\d:?\d\d\b)?|` +
-		`\d\d:\d\d:\d\d(\.\d+|,\d+ )?Z?`)
-	dottedNumber = lazyregexp.New(`\d+(\.\d+)*`)
-	wordAsValue  = lazyregexp.New(`=[\w-]+|[=:]( |\\[nrt])?["'][\w-]+["']`) // the value of a field, if that is one word
-	escapedSpace = lazyregexp.New(`\\[nrt]`)
-)
-
-// wordsInMessage returns the words of a text, both if its backslashes escape white space and if they do not.
-func wordsInMessage(text string) []string {
-	return logtext.Words(text + " " + escapedSpace().ReplaceAllString(text, " "))
-}
-
-// withoutTime removes one timestamp, as any message may have one, unless there is another or it follows a comma.
-func withoutTime(text string) string {
-	stamp := timestamp().FindString(text)
-	if len(timeOfDay().FindAllString(text, 2)) != 1 || strings.Contains(text, ","+stamp) {
-		return text
+// warnOfUnknownLines lists the lines that skipRow has left out without knowing what they are.
+func (r *tableReader) warnOfUnknownLines() {
+	if r.unknown == nil {
+		return
 	}
-	return strings.Replace(text, stamp, " ", 1)
-}
-
-// mentionsOperation reports whether a row names an operation beside a key or two numbers. Any digit is enough if the log
-// has that operation elsewhere, or if it is a field's whole value. The name of a column counts for what it holds.
-func (r *tableReader) mentionsOperation(row *tableRow) bool {
-	text := phrase.Join(row.cells, " ", func(c cell) string { return c.text }) +
-		phrase.Join(row.fields, " ", func(e entry) string { return e.key + "=" + e.src })
-	if row.table == nil && row.fields == nil {
-		text = phrase.FirstLine(r.src.text[row.at:])
-	}
-	text = withoutTime(text)
-	words := wordsInMessage(text)
-	isThere := func(word string) bool { return slices.Contains(words, word) }
-	has := func(name string) bool { return name != "" && algo.All(logtext.Words(name), isThere) }
-	hasColumn := func(name string) bool {
-		return slices.ContainsFunc(r.m.columns[name], func(c column) bool { return has(c.parts[len(c.parts)-1]) })
-	}
-	isOperation := func(word string) bool {
-		op := r.operationNamed(word)
-		return op.kind != opname.Other || op.HasInput || op.HasOutput
-	}
-	hasKey := hasColumn("key") || slices.ContainsFunc(words, func(word string) bool { return r.keyWords[word] })
-	values := logtext.Words(strings.Join(wordAsValue().FindAllString(text, -1), "")) // delete_item counts too
-	if hasColumn("f") || slices.ContainsFunc(algo.SortedKeys(r.deriver.operations), has) ||
-		slices.ContainsFunc(values, isOperation) {
-		return hasKey || strings.ContainsAny(text, "0123456789") || slices.ContainsFunc(timeColumns, hasColumn)
-	}
-	namesOperation := func(text string) bool { return slices.ContainsFunc(wordsInMessage(text), isOperation) }
-	// Prose has verbs such as "store" too. So if only the values of fields have a verb, the other fields do not count.
-	messages := algo.Filter(row.fields, func(e entry) bool { return namesOperation(e.src) })
-	if len(messages) > 0 && !slices.ContainsFunc(row.fields, func(e entry) bool { return namesOperation(e.key) }) {
-		text = withoutTime(phrase.Join(messages, " ", func(e entry) string { return e.src }))
-	}
-	return slices.ContainsFunc(words, isOperation) && (hasKey || len(dottedNumber().FindAllString(text, 2)) > 1)
+	r.rep.warn("skip= leaves out %s no %s; make sure that no operation in another notation is among them "+
+		"(line %s)", phrase.Counted(len(r.unknown), "line that has", "lines that have"), r.m.joined("f"), phrase.Some(r.unknown))
+	r.rep.UnknownLines = append(r.rep.UnknownLines, r.rep.Warnings[len(r.rep.Warnings)-1])
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

@@ -309,7 +309,7 @@ func (d *dryRun) listRemarks(warnings []spec.Remark) {
 	imported := d.Input.Imported
 	d.Report.DropRemarks(remark.DefaultLevel.Is) // LevelIsAssumed says that
 	notices := append(remark.FileReading.Notices(imported.Warnings...), d.Report.Notices()...)
-	warnings = append(warnings, algo.Map(slices.Concat(imported.MayAccuse, imported.MayHide), explain.WarningOfColumn)...)
+	warnings = append(warnings, explain.ImportWarnings(imported)...)
 	if d.Subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)
 		notices = append(notices, remark.ModelReading.Notices(d.Subject.Notices...)...)

@@ -90,7 +90,8 @@ func ReportUnknownOperations(r *decide.Result, input *interpret.Input, o *settin
 	if len(unknown) == 0 || o.Resume != nil { // later lines of a growing history may have the operation
 		return err
 	}
-	dropNoticesOfReading(r, unknown)
+	notices := remark.FileReading.Notices(unknown...) // the user gets them in another form
+	r.Report.DropRemarks(func(n spec.Remark) bool { return slices.Contains(notices, n) })
 	if err != nil {
 		return fmt.Errorf("%w\n  %s", err, phrase.Join(unknown, "\n  ", phrase.Printable))
 	}

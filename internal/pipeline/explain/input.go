@@ -25,8 +25,7 @@ func Input(r *decide.Result, input *interpret.Input, o *settings.Options) {
 	warnOfUnusedAnswers(r, input, o)
 	noteOriginalChecker(r, input.Imported, o)
 	warnOfImport(r, input.Imported)
-	warnOfCoarseTimes(r, input.Imported)
-	noteUncheckedReads(r, input.Imported)
+	noteAbortedReads(r, input.Imported)
 	warnOfRetries(r, input)
 	ReportSettings(r, o, &input.Claim)
 }
@@ -46,70 +45,72 @@ func noteOriginalChecker(r *decide.Result, imported *importers.Report, o *settin
 }
 
 // warnOfImport turns those notices of the import on which this verdict may rest into warnings, which are shown
-// even where only the verdict was asked for. A choice about a column may make a correct store fail (MayAccuse), or hide
-// a violation (MayHide).
+// even where only the verdict was asked for.
 func warnOfImport(r *decide.Result, imported *importers.Report) {
-	var texts []string
-	switch r.Report.Verdict.Kind {
-	case spec.Violation:
-		texts = imported.MayAccuse
-	case spec.Consistent:
-		texts = imported.MayHide
-	}
-	r.Warn(algo.Map(texts, WarningOfColumn)...)
-	dropNoticesOfReading(r, texts)
-}
-
-// WarningOfColumn returns the warning for one of the importer's guesses.
-func WarningOfColumn(text string) spec.Remark {
-	// Brief is for the verdict line, which mentions warnings only after a pass.
-	return remark.ColumnGuessed.Warning("the way the table was read can hide a violation", text)
-}
-
-// warnOfCoarseTimes qualifies a pass if the times of a table could not order nearby calls.
-func warnOfCoarseTimes(r *decide.Result, imported *importers.Report) {
-	if imported.CoarseTimes == "" || r.Report.Verdict.Kind != spec.Consistent {
-		return
-	}
+	warnings := importWarningsFor(r.Report.Verdict.Kind, imported)
 	// These levels, and all weaker ones, ignore real time.
 	level := r.Definitions.Level.Name
 	if consistency.Implies("sequential", level) || consistency.Implies("strong-session-serializable", level) {
-		return
+		warnings = warnings.Without(remark.CoarseTimes.Is)
 	}
-	r.Warn(remark.CoarseTimes.Warning("the times are too coarse to order nearby calls", imported.CoarseTimes))
-	dropNoticesOfReading(r, []string{imported.CoarseTimes})
+	r.Warn(warnings...)
+	texts := warnings.Texts()
+	r.Report.DropRemarks(func(n spec.Remark) bool { return remark.FileReading.Is(n) && slices.Contains(texts, n.Text) })
 }
 
-// dropNoticesOfReading takes back some of the importer's notices, which the user gets in another form.
-func dropNoticesOfReading(r *decide.Result, texts []string) {
-	dropped := remark.FileReading.Notices(texts...)
-	r.Report.DropRemarks(func(n spec.Remark) bool { return slices.Contains(dropped, n) })
+// ImportWarnings returns the warnings about how a file was read that bear on a pass or on a violation.
+func ImportWarnings(imported *importers.Report) spec.Remarks {
+	warnings := importWarningsFor(spec.Violation, imported)
+	return algo.AppendNew(warnings, importWarningsFor(spec.Consistent, imported)...)
 }
 
-// noteUncheckedReads tells the user if a pass ignored results that a log of SQL statements records. Isolation
-// levels constrain only transactions that commit. That is expected of a rollback, whose reads AbortedReads counts.
-// But a transaction without a known end may well have committed, so its reads, whose lines are UnfinishedReads,
-// deserve a warning.
-func noteUncheckedReads(r *decide.Result, imported *importers.Report) {
-	if r.Report.Verdict.Kind != spec.Consistent {
-		return
+// importWarningsFor returns those of ImportWarnings that bear on one verdict. A choice about a column may make a
+// correct store fail (MayAccuse), or hide a violation (MayHide).
+func importWarningsFor(verdict spec.Kind, imported *importers.Report) (warnings spec.Remarks) {
+	// The brief text is for the verdict line, which mentions warnings only after a pass.
+	add := func(kind remark.Kind, brief string, texts ...string) {
+		for _, text := range texts {
+			warnings = append(warnings, kind.Warning(brief, text))
+		}
 	}
-	if n := imported.AbortedReads; n > 0 {
-		notice := "not checked: " + phrase.Count(n, "read") + " in transactions that were rolled back or failed"
-		remark.AbortedReads.Note(&r.Report, notice)
+	const guessed = "the way the table was read can hide a violation"
+	switch verdict {
+	case spec.Violation:
+		add(remark.ColumnGuessed, guessed, imported.MayAccuse...)
+	case spec.Consistent:
+		add(remark.ColumnGuessed, guessed, imported.MayHide...)
+		if imported.CoarseTimes != "" {
+			add(remark.CoarseTimes, "the times are too coarse to order nearby calls", imported.CoarseTimes)
+		}
+		if imported.UnfinishedReads != nil {
+			warnings = append(warnings, warningOfUnfinishedReads(imported.UnfinishedReads))
+		}
+	default:
+		return nil
 	}
-	lines := imported.UnfinishedReads
-	if len(lines) == 0 {
-		return
-	}
+	add(remark.LinesSkipped, "some lines of the table were left out", imported.UnknownLines...)
+	return warnings
+}
+
+// warningOfUnfinishedReads tells of the reads on these lines of a log of SQL statements. Isolation levels constrain
+// only transactions that commit, but one without a known end may well have committed.
+func warningOfUnfinishedReads(lines []int) spec.Remark {
 	ignored := fmt.Sprintf("%d reads of unfinished transactions were ignored", len(lines))
 	if len(lines) == 1 {
 		ignored = "1 read of an unfinished transaction was ignored"
 	}
-	r.Warn(remark.UnfinishedReads.Warning(
+	return remark.UnfinishedReads.Warning(
 		ignored,
 		fmt.Sprintf("%s (see line %d). Reads are checked only in transactions that are known to have committed; "+
-			"if the log lacks their commits, add those rows", ignored, slices.Min(lines))))
+			"if the log lacks their commits, add those rows", ignored, slices.Min(lines)))
+}
+
+// noteAbortedReads tells the user if a pass ignored the reads of transactions that did not commit, which is expected.
+func noteAbortedReads(r *decide.Result, imported *importers.Report) {
+	if n := imported.AbortedReads; n > 0 && r.Report.Verdict.Kind == spec.Consistent {
+		notice := "not checked: " + phrase.Count(n, "read") + " in transactions that were rolled back or failed"
+		remark.AbortedReads.Note(&r.Report, notice)
+	}
 }
 
 // AdaptToTruncation finishes the check of a directory whose beginning was dropped, and does nothing for any other

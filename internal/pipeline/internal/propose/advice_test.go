@@ -148,7 +148,7 @@ func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
 			message = e.ask(t, answers)
 		}
 		o := optionsOf(flagsIn(command.FindString(message)))
-		o.Allow = []string{"coarse-times"} // this is about the log, and not its mapping
+		o.Allow = []string{"coarse-times", "lines-skipped"} // these are about the log, and not its mapping
 		if log, _ := os.ReadFile(e.path); strings.Contains(string(log), "put,a,") && strings.Contains(string(log), "get,b,") {
 			o.Allow = append(o.Allow, "nothing-changed") // the logs about absent keys read another key than they write
 		}
@@ -189,7 +189,7 @@ func (e example) tryAnswers(t *testing.T, answers, earlier []string) {
 func (e example) runProposal(t *testing.T, flags []string) {
 	optionsOf := func(flags []string) pipeline.Options {
 		o := optionsOf(flags)
-		o.Allow = []string{"keyless-operations", "column-guessed"}
+		o.Allow = []string{"keyless-operations", "column-guessed", "lines-skipped"}
 		return o
 	}
 	_, err := pipeline.File(t.Context(), e.path, optionsOf(flags))

@@ -52,7 +52,8 @@ func (t *table) skipOtherRows() error {
 	})
 	operations := rowsWith(slices.Concat(names, types, t.stated.columns("type")))
 	if len(operations) > 0 && len(operations) < len(t.rows) {
-		remark(&t.out.Notes, "The empty skip= leaves out the rows that name no operation, as on line %v.",
+		remark(&t.out.Notes, "The empty skip= leaves out the rows that name no operation, as on line %v. Use it only if none "+
+			"of them is an operation in another notation.",
 			algo.Minus(t.rows, operations)[0].line)
 		t.assignWords("skip", "")
 		t.rows = operations

@@ -498,3 +498,9 @@
   old: ' || isIncrement && row.Key != key'
   new: ''
   test: TestMalformedMonotonic
+
+- rule: A skipped line of unknown meaning gets a warning.
+  file: table.go
+  old: 'r.warnOfUnknownLines()'
+  new: ''
+  test: TestRowsThatAreNoOperations
