@@ -27,7 +27,8 @@ func (a *app) convertCommand() *cobra.Command {
 		Long: `Reads FILE in any supported format and writes it as JSON Lines, or as Jepsen EDN
 with --to edn. The new file's header records the model and the assumptions (the
 initial value, and the meaning of null reads, failed compare-and-sets and equal
-timestamps), so the new file gets the same verdict.
+timestamps), so the new file gets the same verdict. It cannot record a warning
+about how a table was read, so you must accept any such warning with --allow.
 
 The output replaces only an earlier output of this command. If its name ends in
 .gz, it is compressed.`,
@@ -47,6 +48,7 @@ The output replaces only an earlier output of this command. If its name ends in
 	cmd.Flags().StringVarP(&out, "out", "o", "", "write to FILE (default: standard output)")
 	cli.AddChoice(cmd.Flags(), &to, "to", "native", "output format", "native", "edn")
 	f.add(cmd)
+	cmd.Flags().StringArrayVar(&f.options.Allow, "allow", nil, cli.AllowHelp)
 	a.completeFlags(cmd)
 	return cmd
 }

@@ -197,8 +197,7 @@ func TestRetriesWarnOfTheirDoubts(t *testing.T) {
 		"different clients share a request id":    "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,1,5,6,ok",
 		"calls of different clients count as one": "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,2,5,6,ok",
 	} {
-		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true})
-		wantAnswer(t, path, o, want)
+		wantAnswerInEachFormat(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true}, want)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/dryrun"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/models"
@@ -27,7 +28,11 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}
-	input.KeepDuplicateStatements()
+	// A check of the written history could no longer tell how the file was read, and would pass in silence.
+	if question := o.Policy().Ask(explain.ImportWarnings(input.Imported)); question != nil {
+		return nil, nil, errs.Classify(errs.Malformedf("%s: %w", o.Title(path), question))
+	}
+	input.KeepAttempts()
 	// Reject a header that names an unknown model, or a model file in another directory. The header may list
 	// several models, for different keys, and EachModel visits each.
 	_, err = definitions.EachModel(input.Raw.Header.Model, func(r definitions.ModelRule) (e models.Entry, err error) {

@@ -54,7 +54,8 @@ func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Rem
 	if doubts.SeveralClients != "" {
 		warnings = append(warnings, remark.SharedRequestID.Warning(
 			"different clients share a request id",
-			interpret.SharedIDWarning(doubts.SeveralClients)))
+			"calls of different clients count as one request, as for "+doubts.SeveralClients+
+				". That is right if they share ids on purpose. "+retries.OwnIDsAdvice))
 	}
 	if r.Report.Verdict.Kind != spec.Consistent {
 		return warnings

@@ -29,3 +29,10 @@
   old: '!fails && draft.MayHide != nil'
   new: 'false && draft.MayHide != nil'
   test: TestNoProposalLeavesOutWhatItCannotCheck
+
+- rule: A history is not converted while a warning about its table is open.
+  file: read_file.go
+  old: 'question != nil {'
+  new: 'false {'
+  test: TestScripts/convert-warnings
+  package: cmd
