@@ -2,7 +2,7 @@ package process
 
 import (
 	"context"
-	"encoding/gob"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -37,9 +37,9 @@ func Start(at Placement, c Command, out, log *os.File) (*Process, error) {
 		return nil, fmt.Errorf("cannot start a supervisor for %s: %w", c.Path, err)
 	}
 	var started event
-	events := gob.NewDecoder(pipe)
+	events := jsontext.NewDecoder(pipe)
 	_ = pipe.SetReadDeadline(time.Now().Add(startTimeout))
-	if err := errors.Join(gob.NewEncoder(p.lifeline).Encode(c), events.Decode(&started)); err != nil {
+	if err := errors.Join(send(p.lifeline, c), receive(events, &started)); err != nil {
 		started.Error = "no response from its supervisor: " + err.Error()
 	}
 	if started.Error != "" {
@@ -59,11 +59,11 @@ func Start(at Placement, c Command, out, log *os.File) (*Process, error) {
 }
 
 // awaitExit returns the event with which the command ends. Meanwhile it passes on the failures of other processes.
-func (p *Process) awaitExit(events *gob.Decoder) event {
+func (p *Process) awaitExit(events *jsontext.Decoder) event {
 	defer close(p.BackgroundExits)
 	for {
 		var e event
-		if events.Decode(&e) != nil {
+		if receive(events, &e) != nil {
 			return event{Error: "its supervisor was killed"}
 		}
 		if !e.Background {

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"bufio"
 	"fmt"
 	"os"
 	"os/signal"
@@ -74,5 +75,20 @@ func TestFaultsReachDetachedChildren(t *testing.T) {
 	}
 	if harnesstest.Must(t, p.Kill()); state() != "" {
 		t.Errorf("the daemon of a killed node is in state %q", state())
+	}
+}
+
+func TestACommandNeedNotBeUTF8(t *testing.T) {
+	const latin1 = "caf\xe9"
+	r, w, err := os.Pipe()
+	harnesstest.Must(t, err)
+	defer closeAll(r, w)
+	command := Command{Path: "sh", Args: []string{"-c", `echo "$0/$WORD"`, latin1}, Env: []string{"WORD=" + latin1}}
+	p, err := Start(Placement{}, command, w, os.Stderr)
+	harnesstest.Must(t, err)
+	t.Cleanup(func() { _ = p.Kill() })
+	line, err := bufio.NewReader(r).ReadString('\n')
+	if want := latin1 + "/" + latin1 + "\n"; err != nil || line != want {
+		t.Errorf("got %q and %v, want %q", line, err, want)
 	}
 }

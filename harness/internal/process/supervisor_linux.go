@@ -1,7 +1,7 @@
 package process
 
 import (
-	"encoding/gob"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -29,7 +29,7 @@ import (
 // does however the harness dies. None of this needs privileges. In a program that
 // imports this package, the init functions of other packages may run in a supervisor too.
 //
-// The harness sends one gob-encoded Command on standard input. The supervisor
+// The harness sends one Command on standard input. The supervisor
 // sends one event when the command has started and one when it has exited. In between, it
 // sends one for each other process that it sees fail.
 
@@ -72,14 +72,14 @@ func init() {
 func supervise() {
 	quit := make(chan os.Signal, 1)
 	signal.Notify(quit, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
-	events := gob.NewEncoder(inherited(eventsFD))
+	events := inherited(eventsFD)
 	var quitting atomic.Bool
 	var command Command
 	pids, sidecars, err := startSupervised(&command)
 	if err != nil {
-		_ = events.Encode(event{Error: err.Error()}) // the harness then hangs up
+		_ = send(events, event{Error: err.Error()}) // the harness then hangs up
 	} else {
-		_ = events.Encode(event{Pid: pids[0]})
+		_ = send(events, event{Pid: pids[0]})
 	}
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
@@ -96,7 +96,7 @@ func supervise() {
 	exited := func(name string, status syscall.WaitStatus) {
 		// A broken pipe is how the first commands of a pipeline normally end.
 		if !quitting.Load() && !polite(status) && endingSignal(status) != syscall.SIGPIPE {
-			_ = events.Encode(event{Error: exitText(status) + " in its background process " + phrase.OneLine(name),
+			_ = send(events, event{Error: exitText(status) + " in its background process " + phrase.OneLine(name),
 				Background: true, Aborted: aborted(name, status)})
 		}
 	}
@@ -107,7 +107,7 @@ func supervise() {
 		if command.MayFork && status == 0 {
 			_, status, _ = reap(nil, exited) // the node lives as long as anything that the command has left running
 		}
-		_ = events.Encode(event{Error: exitText(status) + sidecars[pid], Own: !quitting.Load(), Polite: polite(status)})
+		_ = send(events, event{Error: exitText(status) + sidecars[pid], Own: !quitting.Load(), Polite: polite(status)})
 		reap(nil, func(string, syscall.WaitStatus) {})
 	}
 }
@@ -123,7 +123,7 @@ func startSupervised(c *Command) (pids []int, sidecars map[int]string, err error
 	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
 		return nil, nil, os.NewSyscallError("prctl", err)
 	}
-	if err := gob.NewDecoder(os.Stdin).Decode(c); err != nil {
+	if err := receive(jsontext.NewDecoder(os.Stdin), c); err != nil {
 		return nil, nil, err
 	}
 	sidecars = map[int]string{}

@@ -18,7 +18,7 @@ import (
 func OfRedis(words [][]byte) *Statement {
 	name := commandName(words[0])
 	s := &Statement{IsRedis: true, IsCommit: name == "EXEC", AddsUp: redisAdditions[name], Parts: redisParts[name]}
-	command, isKnown := redisCommands[name]
+	command, isKnown := redisCommands()[name]
 	shown := []string{name}
 	if isKnown {
 		role := changed

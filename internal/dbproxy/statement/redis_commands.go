@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // A keyFinder picks the keys from the arguments of a command.
@@ -16,7 +17,10 @@ type redisCommand struct {
 	onlyReads bool
 }
 
-var redisCommands = indexCommands([]commandGroup{
+// redisCommands is built at its first use, since only the proxy needs it.
+var redisCommands = sync.OnceValue(func() map[string]redisCommand { return indexCommands(redisGroups) })
+
+var redisGroups = []commandGroup{
 	{
 		keys: between(0, 1),
 		reads: `GET GETRANGE SUBSTR STRLEN GETBIT BITCOUNT BITPOS BITFIELD_RO TYPE TTL PTTL EXPIRETIME PEXPIRETIME DUMP
@@ -50,7 +54,7 @@ var redisCommands = indexCommands([]commandGroup{
 	{keys: countedAt(1), reads: "EVAL_RO EVALSHA_RO FCALL_RO", writes: "EVAL EVALSHA FCALL BLMPOP BZMPOP"},
 	{keys: targetAndCounted, writes: "ZUNIONSTORE ZINTERSTORE ZDIFFSTORE"},
 	{keys: afterStreams, reads: "XREAD", writes: "XREADGROUP"},
-})
+}
 
 // redisAdditions has the commands that add up.
 var redisAdditions = setOf(`INCR INCRBY INCRBYFLOAT DECR DECRBY HINCRBY HINCRBYFLOAT ZINCRBY LPUSH RPUSH LPUSHX RPUSHX
