@@ -2,6 +2,7 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -48,11 +49,13 @@ func ednLines(h *history.Records) []ednLine {
 		setLevels(h, events)
 	}
 	id := func(l ednLine) int64 { return h.ID(int(l.index)) }
-	algo.SortStableFunc(events, func(a, b ednLine) int {
+	// No two events of one operation are equal here, so the index makes the order unique.
+	slices.SortFunc(events, func(a, b ednLine) int {
 		if a.at != b.at { // cmp.Or would work out all of its arguments
 			return cmp.Compare(a.at, b.at)
 		}
-		return cmp.Or(cmp.Compare(a.level, b.level), algo.OneIf(a.isDone)-algo.OneIf(b.isDone), cmp.Compare(id(a), id(b)))
+		return cmp.Or(cmp.Compare(a.level, b.level), algo.OneIf(a.isDone)-algo.OneIf(b.isDone), cmp.Compare(id(a), id(b)),
+			cmp.Compare(a.index, b.index))
 	})
 	algo.SortStableFunc(open, func(a, b ednLine) int {
 		return cmp.Or(cmp.Compare(h.Ops[a.index].Invoke, h.Ops[b.index].Invoke), cmp.Compare(id(a), id(b)))

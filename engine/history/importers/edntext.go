@@ -13,14 +13,22 @@ const jsonTag = ownPrefix + "json"
 // ednText writes a value as EDN that reads back as the same value.
 func ednText(v history.Value) string {
 	text := v.EDN()
-	switch v.Kind() {
-	case history.KindAbsent, history.KindNull, history.KindBool, history.KindInt, history.KindString:
+	if isPlainEDN(v) {
 		return text
 	}
 	if back, err := ParseEDN(text); err != nil || back != v {
 		return "#" + jsonTag + " " + ednString(v.Text())
 	}
 	return text
+}
+
+// isPlainEDN reports whether v is of a kind whose EDN always reads back as the same value.
+func isPlainEDN(v history.Value) bool {
+	switch v.Kind() {
+	case history.KindAbsent, history.KindNull, history.KindBool, history.KindInt, history.KindString:
+		return true
+	}
+	return false
 }
 
 // ednString quotes s on one line.

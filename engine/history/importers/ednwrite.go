@@ -265,10 +265,13 @@ func (e *ednWriter) valueOf(op *rawOp, v history.Value) {
 		return
 	}
 	// This is ednText without the cost of making a Value of each tuple.
-	tuple := e.withKey(op, v)
-	text := "[" + e.key(op).EDN() + " " + v.EDN() + "]"
-	if back, err := parseEDNLiteral(text); err != nil || back != tuple {
-		text = ednText(tuple.Value())
+	key := e.key(op)
+	text := "[" + key.EDN() + " " + v.EDN() + "]"
+	if !isPlainEDN(key) || !isPlainEDN(v) {
+		tuple := e.withKey(op, v)
+		if back, err := parseEDNLiteral(text); err != nil || back != tuple {
+			text = ednText(tuple.Value())
+		}
 	}
 	e.field(":value", text)
 }
