@@ -40,6 +40,7 @@ type tableReader struct {
 	decimals    tableDecimals             // see tabledecimal.go
 	timestamps  []int64                   // by row, if rows have one time each, with or without a latency
 	statuses    map[string]history.Result // see meaningOfStatus
+	outcomes    map[string]string         // the results of Mapping.outcomeWord
 	firstStatus map[string]cell           // by operation; see checkStatus
 	lastCall    perProcess[string]        // the operation that each process called last, for checkStatus
 	deriver     *deriver                  // nil unless the mapping needs one
@@ -112,6 +113,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	r.clockError = o.ClockError
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
 	r.statuses = map[string]history.Result{}
+	r.outcomes = map[string]string{}
 	r.firstStatus = map[string]cell{}
 	r.decimals = tableDecimals{byText: map[string]int{}, asText: decimalsAreText}
 	if more := o.additions; more != nil {
@@ -343,10 +345,8 @@ func (r *tableReader) fail(c cell, name, format string, args ...any) error {
 
 // get returns the value that a name has in a row, or Absent if its cells are empty or the mapping lacks the name.
 func (r *tableReader) get(row *tableRow, name string) (cell, error) {
-	if row.derived != nil {
-		if c, isDerived := row.derived[name]; isDerived {
-			return c, nil
-		}
+	if i := row.derived.index(name); i >= 0 {
+		return row.derived[i].cell, nil
 	}
 	fields := r.fields[name[0]]
 	for i := range fields {
@@ -712,7 +712,12 @@ func (r *tableReader) outcome(row *tableRow) (k kind, named bool, err error) {
 	if err != nil || r.m.columns["outcome"] == nil && c.text == "" { // with pair=, a status needs no column
 		return evOK, false, err
 	}
-	if word := r.m.outcomeWord(c.text); word != "" {
+	word, isKnown := r.outcomes[c.text]
+	if !isKnown {
+		word = r.m.outcomeWord(c.text)
+		r.outcomes[strings.Clone(c.text)] = word
+	}
+	if word != "" {
 		return kinds[word], true, nil
 	}
 	if c.text == "" || c.v == history.Null {

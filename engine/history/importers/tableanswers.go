@@ -106,14 +106,14 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 		out = status.holding(history.Null)
 	case meaning == "missing" && d.opts.Model == "kv" && name != "delete":
 		// Whatever the operation would have done, it changed nothing and found the key absent.
-		row.derived["f"] = status.holding(history.String("get"))
-		row.derived["in"] = status.holding(history.Absent)
+		row.derived.set("f", status.holding(history.String("get")))
+		row.derived.set("in", status.holding(history.Absent))
 		out = status.holding(history.Null)
 	default:
 		out = status.holding(history.False)
 	}
-	row.derived["outcome"] = status
-	row.derived["out"] = out
+	row.derived.set("outcome", status)
+	row.derived.set("out", out)
 }
 
 // settledOutcome returns the outcome that settle has put in place of a status, or "".
@@ -159,8 +159,8 @@ func (d *deriver) applyReceipt(row *tableRow) error {
 	}
 	for _, holder := range [...]history.Value{process.v, history.Absent} {
 		if delivered, isKnown := d.deliveries[receipt{holder, named.text}]; isKnown {
-			row.derived["key"] = delivered.key
-			row.derived["in"] = delivered.element
+			row.derived.set("key", delivered.key)
+			row.derived.set("in", delivered.element)
 			return nil
 		}
 	}

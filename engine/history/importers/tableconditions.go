@@ -43,14 +43,14 @@ func (r *tableReader) operationOf(row *tableRow) string {
 
 // isAnswered reports whether the status of a row, if it has one, is neither a failure nor a timeout.
 func (d *deriver) isAnswered(row *tableRow) bool {
-	return cmp.Or(d.m.outcomeWord(row.derived["outcome"].text), "ok") == "ok"
+	return cmp.Or(d.m.outcomeWord(row.derived.cell("outcome").text), "ok") == "ok"
 }
 
 // hadNoEffect reports whether a write certainly changed nothing.
 func (d *deriver) hadNoEffect(row *tableRow) bool {
 	out, _ := d.get(row, "out")
 	answer := history.ResultOf(out.v)
-	outcome := d.m.outcomeWord(row.derived["outcome"].text)
+	outcome := d.m.outcomeWord(row.derived.cell("outcome").text)
 	isRefused := d.answerStatus(row) != "" || answer == history.ResultRefused || answer == history.ResultNotFound
 	return outcome == "fail" || outcome != "info" && isRefused
 }
@@ -134,16 +134,16 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	in, _ := d.get(row, "in")
 	switch operation := d.operationNamed(f); {
 	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
-		row.derived["f"] = at.holding(history.String("compare-and-delete"))
-		row.derived["in"] = in.holding(expected)
+		row.derived.set("f", at.holding(history.String("compare-and-delete")))
+		row.derived.set("in", in.holding(expected))
 	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
 			"with op.%s=", orNone(at.text), opName(at.text))
 	case expected == history.Null:
-		row.derived["f"] = at.holding(history.String("put-if-absent"))
+		row.derived.set("f", at.holding(history.String("put-if-absent")))
 	default:
-		row.derived["f"] = at.holding(history.String("cas"))
-		row.derived["in"] = in.holding(history.Array(expected, orNull(in.v)))
+		row.derived.set("f", at.holding(history.String("cas")))
+		row.derived.set("in", in.holding(history.Array(expected, orNull(in.v))))
 	}
 	return nil
 }
@@ -156,11 +156,11 @@ func (d *deriver) translateExists(row *tableRow) error {
 	answer := history.ResultOf(out.v)
 	switch {
 	case !d.isAnswered(row), d.answerStatus(row) != "", answer == history.ResultRefused, answer == history.ResultNotFound:
-		row.derived["f"] = at.holding(history.String("get"))
-		row.derived["out"] = out.holding(history.Null)
-	case answer == history.ResultSucceeded, out.v == history.Absent && row.derived["outcome"].text != "":
-		row.derived["f"] = at.holding(history.String("listed-name"))
-		row.derived["out"] = out.holding(history.True)
+		row.derived.set("f", at.holding(history.String("get")))
+		row.derived.set("out", out.holding(history.Null))
+	case answer == history.ResultSucceeded, out.v == history.Absent && row.derived.cell("outcome").text != "":
+		row.derived.set("f", at.holding(history.String("listed-name")))
+		row.derived.set("out", out.holding(history.True))
 	default:
 		return d.fail(at, "f", "neither the result nor the status of this %s says whether the key exists", at.text)
 	}
@@ -180,9 +180,9 @@ func (d *deriver) translateGetAndAdd(row *tableRow) {
 	if !hasAmount || max(amount, -amount, old, -old) > 1<<61 {
 		return
 	}
-	row.derived["f"] = in.holding(history.String("incr"))
+	row.derived.set("f", in.holding(history.String("incr")))
 	if hasOld {
-		row.derived["out"] = out.holding(history.Int(old + amount))
+		row.derived.set("out", out.holding(history.Int(old+amount)))
 	}
 }
 

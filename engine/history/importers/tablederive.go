@@ -108,7 +108,43 @@ type deriver struct {
 	deliveries    map[receipt]delivery
 	inTransaction map[history.Value]bool // by process
 	names         map[string]string      // the results of StatementName
-	cells         map[string]cell        // tableRow.derived, which each row takes over from the one before
+	cells         [12]derivedCell        // room for tableRow.derived, which each row takes over from the one before
+}
+
+// derivedCells are the cells that a row has in place of its columns. There are so few that a map would be slower.
+type derivedCells []derivedCell
+
+// derivedCell is the cell for one name of the mapping.
+type derivedCell struct {
+	name string
+	cell
+}
+
+// index returns the place of the cell for a name, or -1.
+func (cells derivedCells) index(name string) int {
+	for i := range cells {
+		if cells[i].name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// cell returns the cell for a name, or an empty one.
+func (cells derivedCells) cell(name string) cell {
+	if i := cells.index(name); i >= 0 {
+		return cells[i].cell
+	}
+	return cell{}
+}
+
+// set adds or replaces the cell for a name.
+func (cells *derivedCells) set(name string, c cell) {
+	if i := cells.index(name); i >= 0 {
+		(*cells)[i].cell = c
+	} else {
+		*cells = append(*cells, derivedCell{name, c})
+	}
 }
 
 // statementLog is what the statements of a table show together. It is kept if the table must be read again.
@@ -140,7 +176,7 @@ func (d *deriver) nameOf(verb string) string {
 // withDerivedCells returns a function that derives the cells of a row and then calls visit. Statements and versions
 // make sense only together with the other rows, so for those it first reads the whole table.
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
-	d := &deriver{tableReader: r, cells: map[string]cell{}, names: map[string]string{}, deliveries: map[receipt]delivery{}}
+	d := &deriver{tableReader: r, names: map[string]string{}, deliveries: map[receipt]delivery{}}
 	d.inTransaction = map[history.Value]bool{}
 	r.deriver = d
 	if r.m.columns["statement"] != nil && r.m.statements == nil {
@@ -189,10 +225,9 @@ func (d *deriver) skips(row *tableRow) bool {
 
 // derive sets row.name and row.derived, except for what a condition or a receipt changes.
 func (d *deriver) derive(row *tableRow) error {
-	clear(d.cells)
-	row.derived = d.cells
+	row.derived = d.cells[:0]
 	for _, name := range d.m.onlyByOperation {
-		row.derived[name] = cell{line: int(row.line)}
+		row.derived.set(name, cell{line: int(row.line)})
 	}
 	if err := d.deriveName(row); err != nil {
 		return err
@@ -208,7 +243,7 @@ func (d *deriver) derive(row *tableRow) error {
 			if d.isNull(c, name, len(d.m.columns[own]) > 1) {
 				c.v = history.Null
 			}
-			row.derived[name] = c
+			row.derived.set(name, c)
 		}
 	}
 	if d.m.choices["values"] != "" || d.m.columns["statement"] != nil {
@@ -218,7 +253,7 @@ func (d *deriver) derive(row *tableRow) error {
 			if d.m.choices["values"] == "text" && c.v.Kind() == history.KindInt {
 				c.v = history.String(c.text)
 			}
-			row.derived[name] = c
+			row.derived.set(name, c)
 		}
 	}
 	if f := d.operationOf(row); d.m.columns["prefix"] != nil && (f == "list" || f == "scan") {
@@ -226,8 +261,8 @@ func (d *deriver) derive(row *tableRow) error {
 		if len(d.m.columnsFor("prefix", row.name)) > 1 && prefix.v.Kind() == history.KindArray {
 			return d.fail(prefix, "prefix", "a prefix cannot be joined from several columns")
 		}
-		row.derived["in"] = prefix.holding(object("prefix", history.String(prefix.text)))
-		row.derived["key"] = prefix.holding(history.Absent)
+		row.derived.set("in", prefix.holding(object("prefix", history.String(prefix.text))))
+		row.derived.set("key", prefix.holding(history.Absent))
 	}
 	return d.deriveStatus(row)
 }
@@ -258,7 +293,7 @@ func (d *deriver) deriveName(row *tableRow) error {
 			return err
 		}
 		row.name += logtext.Variant(one.text, option.v)
-		row.derived["f"] = f.holding(history.String(row.name))
+		row.derived.set("f", f.holding(history.String(row.name)))
 	}
 	return nil
 }
@@ -310,7 +345,7 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 	case status.text != "" && d.m.outcomeWord(status.text) == "" && d.m.outcomeWord(anyOtherStatus) != "":
 		status.text = anyOtherStatus
 	}
-	row.derived["outcome"] = status
+	row.derived.set("outcome", status)
 	return nil
 }
 
@@ -357,12 +392,12 @@ func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cel
 		}
 		values = append(values, printedValue(at.holding(history.String(literal))).v)
 	}
-	row.derived["f"] = at.holding(history.String(verb))
-	row.derived["key"] = at.holding(history.Absent)
+	row.derived.set("f", at.holding(history.String(verb)))
+	row.derived.set("key", at.holding(history.Absent))
 	if key != "" {
-		row.derived["key"] = at.holding(history.String(key))
+		row.derived.set("key", at.holding(history.String(key)))
 	}
-	row.derived["in"] = at.holding(oneOrList(values))
+	row.derived.set("in", at.holding(oneOrList(values)))
 	return nil
 }
 

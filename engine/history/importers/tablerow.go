@@ -25,7 +25,7 @@ type tableRow struct {
 	cells  []cell
 	fields []entry
 
-	derived map[string]cell // by a name of the mapping, in place of its column; see tablederive.go
+	derived derivedCells // by a name of the mapping, in place of its column; see tablederive.go
 	// name and status are those that the mapping's words refer to, and options the columns that are part of name. They
 	// are set together with derived.
 	name, status string
@@ -273,9 +273,11 @@ func (r *tableRow) find(c column) (cell, error) {
 			return r.answer.find(own)
 		}
 	}
+	end := len(c.text) // of the first n parts
 	for n := len(c.parts); n > 0; n-- {
-		found, nested, ok := r.column(strings.Join(c.parts[:n], "."))
+		found, nested, ok := r.column(c.text[:end])
 		if !ok {
+			end -= len(c.parts[n-1]) + len(".")
 			continue
 		}
 		if !utf8.ValidString(found.text) {

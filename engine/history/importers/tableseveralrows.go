@@ -4,8 +4,6 @@ package importers
 // statement for each of those, within one transaction.
 
 import (
-	"maps"
-
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
 )
@@ -31,20 +29,22 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 	// If the log has commits but no begins, the statement is in a transaction already.
 	verbs := d.m.statements.verbs
 	if !d.inTransaction[process.v] && (verbs["begin"] || !verbs["commit"]) && len(steps) > 1 {
-		control := func(f string) map[string]cell {
+		control := func(f string) derivedCells {
 			nothing := at.holding(history.Absent)
-			return map[string]cell{"f": at.holding(history.String(f)), "key": nothing, "in": nothing, "out": nothing}
+			return derivedCells{{"f", at.holding(history.String(f))}, {"key", nothing}, {"in", nothing}, {"out", nothing}}
 		}
-		steps = append(append([]map[string]cell{control("begin")}, steps...), control("commit"))
+		steps = append(append([]derivedCells{control("begin")}, steps...), control("commit"))
 	}
 	// The begin and the commit share the outcome of the statement, but its status is no answer of theirs.
-	status := row.derived["outcome"]
+	status := row.derived.cell("outcome")
 	if d.m.outcomeWord(status.text) == "ok" && d.answerStatus(row) == "" {
 		status.text = settledStatus + "ok"
-		row.derived["outcome"] = status
+		row.derived.set("outcome", status)
 	}
 	for _, step := range steps {
-		maps.Copy(row.derived, step)
+		for _, c := range step {
+			row.derived.set(c.name, c.cell)
+		}
 		if err := visit(row); err != nil {
 			return err
 		}
@@ -53,22 +53,21 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 }
 
 // stepsOfRows returns the cells that differ between the statements on the single rows.
-func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []map[string]cell,
-	err error) {
+func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []derivedCells, err error) {
 	out, _ := d.get(row, "out")
-	f := row.derived["f"]
+	f := row.derived.cell("f")
 	for _, one := range statement.Each {
-		part := &tableRow{derived: map[string]cell{"out": out}}
+		part := &tableRow{derived: derivedCells{{"out", out}}}
 		if err := d.splitParsed(part, one, at); err != nil {
 			return nil, err
 		}
-		part.derived["f"] = f
+		part.derived.set("f", f)
 		steps = append(steps, part.derived)
 	}
 	if statement.Verb != logtext.SelectRows {
 		return steps, nil
 	}
-	if outcome := d.m.outcomeWord(row.derived["outcome"].text); outcome == "fail" || outcome == "info" {
+	if outcome := d.m.outcomeWord(row.derived.cell("outcome").text); outcome == "fail" || outcome == "info" {
 		out.v = history.Absent
 	}
 	reads, err := d.m.statements.schema.RowsRead(statement, out.v)
@@ -76,9 +75,9 @@ func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cel
 		return nil, d.fail(at, "statement", "cannot read %s: %v", orNone(at.text), err)
 	}
 	for _, read := range reads {
-		steps = append(steps, map[string]cell{
-			"f": at.holding(history.String("select")), "key": at.holding(history.String(read.Key)),
-			"in": at.holding(history.Absent), "out": printedValue(out.holding(read.Value)),
+		steps = append(steps, derivedCells{
+			{"f", at.holding(history.String("select"))}, {"key", at.holding(history.String(read.Key))},
+			{"in", at.holding(history.Absent)}, {"out", printedValue(out.holding(read.Value))},
 		})
 	}
 	return steps, nil
