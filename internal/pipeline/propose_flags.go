@@ -171,6 +171,9 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	for i := range drafts {
 		draft := &drafts[i]
 		trial := AdoptOptions(draft, o)
+		if chosen != nil && !chosenFails && draft.OnlyRelaxes(*chosen) {
+			continue // it would pass too, and a check reads the whole file
+		}
 		needsVerdict := len(drafts) > 1 || draft.MayHide != nil || draft.MayExcuse != nil
 		var fails bool
 		var err, unreadable error

@@ -27,6 +27,12 @@ type Draft struct {
 	MayHide, MayExcuse []string
 }
 
+// OnlyRelaxes reports whether d is the other draft with an unknown initial value, and so allows all that it does.
+func (d Draft) OnlyRelaxes(other Draft) bool {
+	return d.Init == "unknown" && d.Map == other.Map && d.Model == other.Model && d.Level == other.Level &&
+		d.Answers == other.Answers && slices.Equal(d.MayHide, other.MayHide)
+}
+
 // Choice is an open question, and one answer to it. An answer names the flags that give it.
 type Choice struct {
 	Question string
