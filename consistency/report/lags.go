@@ -215,9 +215,13 @@ func (m Staleness) Sentences() (list []string) {
 	default:
 		list = append(list, "No read could be measured.")
 	}
+	if m.Unhinted != nil {
+		list = append(list, fmt.Sprintf("The hints of %s at every bound were left out, because the values may "+
+			"contradict them.", counted(len(m.Unhinted), "key that fails", "keys that fail")))
+	}
 	if m.Ambiguous > 0 {
 		noHint := ", and no hint says which"
-		if m.Ignored != nil { // their hints may well say which
+		if m.Ignored != nil || m.Unhinted != nil { // their hints may well say which
 			noHint = ""
 		}
 		list = append(list, fmt.Sprintf("%s returned a value that may come from several writes%s. Pinyon assumed the "+

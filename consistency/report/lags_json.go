@@ -13,7 +13,8 @@ type lagsReport struct {
 
 // measuredLags is consistency.Lags in JSON. The table Key is embedded.
 type measuredLags struct {
-	Hints []string `json:"hints"` // the oracles whose hints were used
+	Hints    []string `json:"hints"`                   // the oracles whose hints were used
+	Unhinted []string `json:"unhinted_keys,omitempty"` // keys whose hints were left out, since they fail at every bound
 	lagTableReport
 	ByValues    lagRowReport    `json:"by_values"` // the total, had there been no hints
 	Replica     *lagTableReport `json:"replica"`
@@ -59,6 +60,7 @@ func lagsReportOf(m Staleness) *lagsReport {
 	}
 	r := &measuredLags{
 		Hints:           orEmpty(m.Oracles),
+		Unhinted:        m.Unhinted,
 		lagTableReport:  lagTableReportOf(m, &m.Key),
 		ByValues:        lagRowReportOf(m, m.ByValues),
 		Ambiguous:       m.Ambiguous,

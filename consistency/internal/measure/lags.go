@@ -37,6 +37,9 @@ type Lags struct {
 	// Ignored are the oracles whose hints do not give the writes positions in one sequence. They count only for
 	// the smallest bounds.
 	Ignored []string
+	// Unhinted are the keys whose hints the tables leave out, because they violate every bound. Such keys are looked for
+	// only with LagOptions.Smallest.
+	Unhinted []string
 
 	Key LagTable // the lag of each read behind the acknowledged writes of its own key
 	// Replica is the lag behind the acknowledged writes of all keys, which shows how far the replica that served a
@@ -131,6 +134,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		Lags:         &Lags{},
 		agesByValues: make([]Age, s.View.N),
 		onlyExcludes: make([]bool, s.View.N),
+		isUnhinted:   map[string]bool{},
 		replicaRules: order.NewRules(s.View),
 	}
 	m.Key.Reads = make([]Age, s.View.N)
@@ -167,8 +171,9 @@ type lagMeasurement struct {
 	// onlyExcludes marks the reads that say only which value they did not find, such as a refused compare-and-set.
 	// They are left out of the tables, even if they have hints.
 	onlyExcludes []bool
-	replicaRules *order.Rules // the order from LagOptions.Replicas
-	mu           sync.Mutex   // guards the results that all keys contribute to
+	isUnhinted   map[string]bool // has the keys in Lags.Unhinted
+	replicaRules *order.Rules    // the order from LagOptions.Replicas
+	mu           sync.Mutex      // guards the results that all keys contribute to
 	// The smallest bounds lie between low and high. If highUnknown is set, high is not known to hold, for example
 	// because no order was found for some key.
 	low, high   history.Lag
@@ -186,6 +191,9 @@ type lagMeasurement struct {
 
 // measure fills in the tables.
 func (m *lagMeasurement) measure() error {
+	m.Ambiguous = 0
+	m.Unmeasured = 0
+	m.Replica = nil
 	var across []lag.Read
 	jobs := []func(){func() { across = m.acrossKeys() }}
 	for _, t := range m.question.Keys() {
@@ -246,7 +254,7 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	}
 	// Package lag takes a read to have missed every write that the hints put after it, whichever keys that has changed.
 	isOneKey := !m.question.Subject.OnDemand
-	if isOneKey {
+	if isOneKey && !m.isUnhinted[t.Name] {
 		k.SkipsFalsePlaces = true
 		strategy.AddHints(k, rules.Hard)
 	}
@@ -315,10 +323,12 @@ func (m *lagMeasurement) fillReplicaTable(across []lag.Read) {
 	if across == nil {
 		return
 	}
-	t := &LagTable{Reads: make([]Age, m.question.View.N)}
+	v := m.question.View
+	t := &LagTable{Reads: make([]Age, v.N)}
 	for x, own := range m.Key.Reads {
 		// NoRead marks an update, or an operation of a key that was not asked for.
-		if a := m.age(across[x]); a.Sight == Measured && own.Sight != NoRead && !m.onlyExcludes[x] {
+		isLeftOut := own.Sight == NoRead || m.onlyExcludes[x] || m.isUnhinted[v.KeyName[v.Key[x]]]
+		if a := m.age(across[x]); a.Sight == Measured && !isLeftOut {
 			t.Reads[x] = Age{Sight: Measured, Versions: max(a.Versions, own.Versions), Time: max(a.Time, own.Time)}
 		}
 	}
@@ -330,6 +340,7 @@ func (m *lagMeasurement) fillReplicaTable(across []lag.Read) {
 
 // summarize fills in t.Nodes and t.Total from t.Reads.
 func (m *lagMeasurement) summarize(t *LagTable) {
+	t.Nodes = nil
 	byNode := m.measuredByNode(t.Reads)
 	for _, n := range namedNodes(m.question.View) {
 		if row := summary(t.Reads, byNode[n]); row.Reads > 0 {

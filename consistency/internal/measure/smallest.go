@@ -96,8 +96,38 @@ func (m *lagMeasurement) findSmallestBounds() error {
 			}
 		}
 	}
+	if err := m.dropDoubtfulHints(); err != nil {
+		return err
+	}
 	m.addEstimates()
 	return nil
+}
+
+// dropDoubtfulHints measures the keys that violate every bound again, by their values alone. The violation may be that
+// a read's value contradicts its hint, and the lag by that hint would then be false.
+func (m *lagMeasurement) dropDoubtfulHints() error {
+	at := slices.IndexFunc(m.searches, func(s *boundSearch) bool { return s.None })
+	if at < 0 || m.Oracles == nil || m.question.View.OnDemand {
+		return nil
+	}
+	anyLag := m.searches[at].unit.bound(m.searches[at].most)
+	verdict, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(anyLag),
+		m.optionsOfCheck(anyLag, m.o.Options))
+	if err != nil || verdict.Kind != spec.Violation || m.budget.Stopped() {
+		return err
+	}
+	fails := map[string]bool{}
+	for _, p := range verdict.Parts {
+		fails[p.Key] = p.Kind == spec.Violation
+	}
+	for _, key := range m.question.Keys() {
+		if fails[key.Name] || !verdict.Split {
+			m.Unhinted = append(m.Unhinted, key.Name)
+			m.isUnhinted[key.Name] = true
+		}
+	}
+	m.o.Smallest = false // the bounds are known
+	return m.measure()
 }
 
 func (m *lagMeasurement) addSearch(u unit, smallest *Smallest, most int64) {
@@ -115,9 +145,16 @@ func (m *lagMeasurement) addSearch(u unit, smallest *Smallest, most int64) {
 // noBound allows any lag.
 var noBound = history.Lag{Time: -1, Versions: -1}
 
-// check checks s at a bound. It gets a third of the time that is left, so that a hard check leaves some for the others.
-// The check of findFirstOrder gets half, since it spares the others most of their work.
+// check checks s at a bound, up to its first violation.
 func (m *lagMeasurement) check(s *spec.Subject, bound history.Lag, o strategy.Options) (*spec.Verdict, error) {
+	o = m.optionsOfCheck(bound, o)
+	o.FailFast = true
+	return strategy.CheckSubject(m.budget.Context(), s, levels.WithinLag(bound), o)
+}
+
+// optionsOfCheck gives the check of a bound a third of the time that is left, so that a hard one leaves some for the
+// others. The check of findFirstOrder gets half, since it spares the others most of their work.
+func (m *lagMeasurement) optionsOfCheck(bound history.Lag, o strategy.Options) strategy.Options {
 	shares := time.Duration(3)
 	if bound == noBound {
 		shares = 2
@@ -127,9 +164,9 @@ func (m *lagMeasurement) check(s *spec.Subject, bound history.Lag, o strategy.Op
 	}
 	o.Mute = true
 	o.NoAdvice = true
-	o.FailFast = true
+	o.FailFast = false
 	o.Progress = nil
-	return strategy.CheckSubject(m.budget.Context(), s, levels.WithinLag(bound), o)
+	return o
 }
 
 // narrow brings s.AtLeast and s.Holds together, as far as the budget allows.
@@ -318,7 +355,6 @@ func (m *lagMeasurement) addEstimates() {
 	}
 	m.Unconfirmed = algo.SortedKeys(unconfirmed)
 	m.Unmeasured -= m.Estimated
-	m.Key.Nodes = nil
 	m.summarize(&m.Key)
 	if m.Oracles == nil {
 		m.ByValues = m.Key.Total
