@@ -86,8 +86,9 @@ func proofOf(key string) string {
 //
 // Refusals outrank what is not checkable. The error is not about the proof: a
 // model that failed or cannot tell reads from writes.
-func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, error) {
-	r, err := f.checkEvidence(s, extra)
+func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (r Result, err error) {
+	defer func() { err = caught(recover(), err) }()
+	r, err = f.checkEvidence(s, extra)
 	if err != nil || r.Answer != Accepted {
 		return r, err
 	}

@@ -144,8 +144,7 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 	case s.Groups == nil:
 		return start().checkCommitOrder(p.Key, listed), true
 	}
-	// checkWitness checks a serial order against the model.
-	if _, err := checkWitness(c.Definition, s, c.extra, members, listed); err == nil {
+	if c.whyNotSerial(members, listed) == nil {
 		// A serial order passes at any level. The caller checks it, since it may be too long for checkCommitOrder.
 		return r, false
 	}
@@ -200,7 +199,7 @@ func (c *checker) checkMixedCommitOrder(p *FilePart, order []int32, e *execution
 		if g.Transactional {
 			continue
 		}
-		if _, err := checkWitness(c.Definition, s, c.extra, g.Ops, ofModel); err != nil {
+		if err := c.whyNotSerial(g.Ops, ofModel); err != nil {
 			return refuse("%s: %v", proofOf(p.Key), err)
 		}
 	}

@@ -37,9 +37,7 @@ func (c *checker) withoutTransactions(p *FilePart, kind spec.Kind, l isolationLe
 		return cannot("%s: model %s has no transactions to check at level %s",
 			historyOf(p.Key), s.Model, c.file.Level), true
 	}
-	// checkWitness checks order as a serial order, against the model.
-	_, err := checkWitness(c.Definition, s, c.extra, members, order)
-	if err == nil || l.rule == latestVersion || !c.mayBeSearched(members, order) {
+	if c.whyNotSerial(members, order) == nil || l.rule == latestVersion || !c.mayBeSearched(members, order) {
 		// The order is a legal serial order, or it would have to be one. Either way, the caller checks it as such.
 		return r, false
 	}
@@ -47,6 +45,16 @@ func (c *checker) withoutTransactions(p *FilePart, kind spec.Kind, l isolationLe
 		return e.checkCommitOrder(p.Key, order), true
 	}
 	return c.onlySearched(p), true
+}
+
+// whyNotSerial checks a commit order against the model, as a serial order. A failure of the model says nothing about the
+// order, so it ends the whole verification, with a panic that File.Check turns into its error.
+func (c *checker) whyNotSerial(members, order []int32) error {
+	_, err := checkWitness(c.Definition, c.subject, c.extra, members, order)
+	if failed, ok := err.(*spec.StepError); ok {
+		panic(failed)
+	}
+	return err
 }
 
 // mayBeSearched reports whether order can be a commit order that the engine found by trying them all:

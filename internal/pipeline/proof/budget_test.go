@@ -148,3 +148,35 @@ func TestConcurrentReadsAreNotTriedInEveryOrder(t *testing.T) {
 		t.Errorf("got %v after %d steps, error %v", r, steps.Load(), err)
 	}
 }
+
+// A model's failure says nothing about the order in which it happened, at an isolation level as at any other.
+func TestAModelThatFailsIsNoRefusal(t *testing.T) {
+	const text = `{"process":1,"f":"put","key":"r","in":1,"invoke":10,"return":15,"outcome":"ok"}
+{"process":2,"f":"get","key":"r","out":1,"invoke":20,"return":25,"outcome":"ok"}
+`
+	const transactions = `{"process":3,"f":"txn","in":[["w","x",1]],"out":[["w","x",1]],"invoke":30,"return":35,"outcome":"ok"}
+{"process":4,"f":"txn","in":[["r","x",null]],"out":[["r","x",1]],"invoke":40,"return":45,"outcome":"ok"}
+`
+	for model, text := range map[string]string{
+		`"watched-register"`:                              text,
+		`{"op:txn":"rw-register","r":"watched-register"}`: text + transactions,
+	} {
+		t.Run(model, func(t *testing.T) {
+			dir := t.TempDir()
+			path := writeFile(t, dir, "history.jsonl", `{"pinyon":"history","version":1,"model":`+model+"}\n"+text)
+			result, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: "snapshot-isolation"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			var proof strings.Builder
+			if err := verify.WriteFile(&proof, proofOf(t, result)); err != nil {
+				t.Fatal(err)
+			}
+			watchSteps(t, func(context.Context) { panic("out of order") })
+			r, _, err := pinyon.VerifyFile(t.Context(), path, writeFile(t, dir, "proof.json", proof.String()), pinyon.Options{})
+			if err == nil || !strings.Contains(err.Error(), "out of order") {
+				t.Errorf("got %v, error %v", r, err)
+			}
+		})
+	}
+}
