@@ -244,7 +244,7 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 		"-: jepsen-log (columns process, type, f, value after a logger prefix)",
 		"2 operations: 0 ok, 0 fail, 2 info; keys 1, processes 2, notes 0",
 		"events follow the order of the lines; by default nil reads are unknown, a failed cas is dropped, the initial value is the model's",
-		"4 skipped lines that are not operations:", "  line 1: one", "  line 2: two", "  line 3: three",
+		"4 lines were not read as operations:", "  line 1: one", "  line 2: two", "  line 3: three",
 		`warning: a process continued after a pending operation (1 time), and counts as a new process from then on ("0#2"); its session goes on only with --sessions client`,
 	}
 	if d := compare.Lines(want, r.Lines()); d != "" {

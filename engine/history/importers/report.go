@@ -168,7 +168,7 @@ func (r *Report) Lines() []string {
 		lines = append(lines, "values are [key value]")
 	}
 	if r.Skipped > 0 {
-		lines = append(lines, fmt.Sprintf("%d skipped lines that are not operations:", r.Skipped))
+		lines = append(lines, fmt.Sprintf("%d lines were not read as operations:", r.Skipped))
 		lines = append(lines, phrase.Each(r.SkippedFirst, func(s string) string { return "  " + s })...)
 	}
 	if len(r.Dropped) > 0 {

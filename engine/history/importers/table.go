@@ -190,6 +190,10 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
 	r.warnOfUnmappedConditions()
 	r.warnOfUnknownLines()
+	if r.m.columns["version"] != nil && r.m.columns["if"] == nil {
+		r.rep.warnMayHide("version= only tells what the conditions of if= mean, and the mapping has none, so the column "+
+			"%s is not checked; remove version=, or map the column as a hint", r.m.joined("version"))
+	}
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
 	if names := r.src.besideRows; len(names) > 0 {

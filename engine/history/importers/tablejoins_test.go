@@ -84,8 +84,7 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		row    = `{"op":"put","k":"x","s":0,"e":1}` + "\n"
 		logfmt = "op=put k=x s=0 e=1\n"
 		// The usual warning follows the operations at once, so there is no other.
-		unknown = "ok @0..1\nskip= leaves out 1 line that has no op; make sure that no operation in another notation " +
-			"is among them (line "
+		unknown = "ok @0..1\nskip= leaves out 1 line that has no op; make sure that this omits no operation (line "
 		several = "ok @0..1\nskip= leaves out 2 lines that have no op"
 	)
 	events := lines(`{"t":"call","p":1,"op":"put","k":"x","at":0}`, `{"t":"return","p":1,"at":1}`)
@@ -114,6 +113,21 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a return needs no name", "process=p,type=t,time=at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
 		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
 		{"a type that the user names", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, "ok @0..1\n(end)"},
+	})
+}
+
+func TestLinesAboveAHeader(t *testing.T) {
+	const table, warning = "op,s,e\nput,0,1\n", "the text above the header is left out; make sure that this omits no operation "
+	checkTableCases(t, "f=op,invoke=s,return=e", []tableCase{
+		{"a row", "unit=ns", "put,2,3\n" + table, warning + "(line 1)"},
+		{"free text", "unit=ns", "# run 7\na wrote 2\n\nand 3\n" + table, warning + "(line 2, 4)"},
+		{"nothing that has words", "unit=ns", "sep=,\r\n# run 7\n,,\n-----\n\n" + table, "ok @0..1\n(end)"},
+	})
+}
+
+func TestAVersionWithoutConditionsIsNotChecked(t *testing.T) {
+	checkTableCases(t, "f=op,in=v,invoke=s,return=e", []tableCase{
+		{"no if=", "version=tag", "op,v,tag,s,e\nput,1,a,0,1\n", "version= only tells what the conditions of if= mean"},
 	})
 }
 

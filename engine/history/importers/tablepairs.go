@@ -115,14 +115,16 @@ func (r *tableReader) skipRow(row *tableRow) {
 	}
 }
 
-// warnOfUnknownLines lists the lines that skipRow has left out without knowing what they are.
+// warnOfUnknownLines lists the lines that were left out although nothing says what they are.
 func (r *tableReader) warnOfUnknownLines() {
-	if r.unknown == nil {
-		return
+	warn := func(what string, lines []string) {
+		if lines != nil {
+			r.rep.warn("%s; make sure that this omits no operation (line %s)", what, phrase.Some(lines))
+			r.rep.UnknownLines = append(r.rep.UnknownLines, r.rep.Warnings[len(r.rep.Warnings)-1])
+		}
 	}
-	r.rep.warn("skip= leaves out %s no %s; make sure that no operation in another notation is among them "+
-		"(line %s)", phrase.Counted(len(r.unknown), "line that has", "lines that have"), r.m.joined("f"), phrase.Some(r.unknown))
-	r.rep.UnknownLines = append(r.rep.UnknownLines, r.rep.Warnings[len(r.rep.Warnings)-1])
+	warn("the text above the header is left out", r.src.titles)
+	warn("skip= leaves out "+phrase.Counted(len(r.unknown), "line that has", "lines that have")+" no "+r.m.joined("f"), r.unknown)
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -76,7 +77,20 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if err != nil || t == nil {
 		return err
 	}
+	s.titles = titlesIn(s.text[:len(s.text)-int(t.size)])
 	return s.csvRows(t, visit)
+}
+
+// titlesIn returns the numbers of the lines of a text that have words, other than comments and Excel's line sep=;.
+func titlesIn(text string) (numbers []string) {
+	for i, line := range strings.Split(text, "\n") {
+		isEmpty := strings.Trim(line, ",;|\"-+=: \t\r") == ""
+		namesSeparator := i == 0 && strings.HasPrefix(line, "sep=")
+		if !isEmpty && !namesSeparator && !history.IsBlankOrComment(line) {
+			numbers = append(numbers, strconv.Itoa(i+1))
+		}
+	}
+	return numbers
 }
 
 // jsonStart matches a text that is empty, or starts with a JSON object or array. A line such as "[INFO] ready" is neither.

@@ -83,7 +83,7 @@ func Load(ctx context.Context, path string, o *settings.Options) (*Input, error)
 func (input *Input) Notices() []string {
 	list := slices.Clone(input.Imported.Warnings)
 	if n := input.Imported.Skipped; n > 0 {
-		list = append(list, fmt.Sprintf("skipped lines that are not operations: %d (-v shows the first)", n))
+		list = append(list, fmt.Sprintf("lines that were not read as operations: %d (-v shows the first)", n))
 	}
 	if dropped := input.Imported.Dropped; len(dropped) > 0 {
 		list = append(list, "not used in the check: "+SomeCounts(dropped))
