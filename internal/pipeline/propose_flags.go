@@ -187,7 +187,8 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 		case unreadable != nil:
 			// The advice in such an error is about the draft, and could mislead if the draft is wrong.
 			problem, _, _ := strings.Cut(unreadable.Error(), "; ")
-			firstErr = cmp.Or(firstErr, fmt.Errorf("its best guess fails, perhaps because it is wrong: %s", problem))
+			firstErr = cmp.Or(firstErr, fmt.Errorf("its best guess fails, perhaps because it is wrong: %s. If it is "+
+				"right, run the flags below to see what to do", problem))
 			continue
 		case !needsVerdict:
 			return *draft, nil

@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -25,6 +27,9 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	}
 	o.Converting = true
 	input, err := interpret.Load(ctx, path, &o)
+	if malformed, ok := errors.AsType[*history.Error](err); ok && malformed.NoFormat {
+		err = fmt.Errorf("%w. If the file is a table, pinyon check proposes a --map for it", err)
+	}
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}

@@ -449,3 +449,26 @@ func TestATrialThatReusesAKeyIsNotOfferedAsTheValue(t *testing.T) {
 		}
 	}
 }
+
+func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
+	const (
+		trials = "trial,client,op,key,version,start_ms,end_ms\n1,w,put,k,101,0,5\n1,r,get,k,101,10,15\n" +
+			"2,w,put,k,102,20,25\n2,r,get,k,101,30,35\n"
+		places = ",worker,op,key,value,start_ms,end_ms\nh1,1,put,x,a,0,5\nh1,1,put,x,b,10,15\nh2,1,get,x,a,30,35\n"
+		gtids  = "client,op,key,value,gtid,start_ms,end_ms\nw,put,x,a,0-1-9,0,5\nw,put,x,b,0-1-10,6,7\nr,get,x,b,0-1-10,8,9\n"
+		hashes = "client,op,key,body,etag,if_match,status,start_ms,end_ms\na,put,k,A,7fc5,,200,0,5\n" +
+			"a,put,k,B,9d5e,7fc5,200,6,7\na,put,k,A,,9d5e,timeout,8,9\n"
+	)
+	for _, c := range []struct{ log, flag, want string }{
+		{trials, "", "Which column has the value of put? Either in.put=version in --map, or in.put=trial"},
+		{"region" + places, "--level=sequential", "yes (process=region+worker in --map)"},
+		{"rack" + places, "--level=sequential", "process=worker+rack"},
+		{gtids, "", "hint.gtid=gtid"},
+		{hashes, "", "If it is right, run the flags below to see what to do"},
+	} {
+		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))
+		if !strings.Contains(message, c.want) || command.MatchString(message) || strings.Contains(message, "=trial,") {
+			t.Errorf("want %q and no command in\n%s", c.want, message)
+		}
+	}
+}

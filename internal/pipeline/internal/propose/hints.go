@@ -31,7 +31,7 @@ func (t *table) askForHints() error {
 // asHint returns the assignment that makes a hint of a column, or "" if the column is unlike one in the rows of op.
 func (t *table) asHint(op *operation, column string) string {
 	name := "hint." + ownName(column)
-	mayOrder := op.hasIntegers(column) || named(column, versionWords+" "+positionWords)
+	mayOrder := op.hasIntegers(column) || named(column, versionWords+" "+positionWords+" gtid")
 	if !mayOrder || len(texts(t.rows, column)) < 2 || t.stated.has(name) {
 		return ""
 	}

@@ -102,8 +102,8 @@ func (t *table) askAbout(op *operation, column string) string {
 	if !t.stated.has("key") && !t.isSQL && op.sends(column) && len(texts(t.rows, column)) > 1 {
 		answers = append(answers, assignment("key", "+", append(slices.Clone(op.columns["key"]), column)))
 	}
-	if isFull(t.rows, column) && op.column("process") == "" {
-		answers = append(answers, assignment("process", "", []string{column}))
+	if isFull(t.rows, column) && (op.column("process") == "" || t.wantsWeakerLevel() && !t.stated.has("process")) {
+		answers = append(answers, assignment("process", "+", append(slices.Clone(op.columns["process"]), column)))
 	}
 	for _, role := range []string{"in", "out", "if", "outcome", "f"} {
 		// An option has only a few texts, and is no result.

@@ -295,7 +295,7 @@ func (t *table) findProcess() error {
 	// Producers and consumers may be named in different columns, but one that all rows fill is likelier.
 	for _, op := range t.checked() {
 		candidates := algo.Filter(t.free(op), func(c string) bool {
-			return named(c, words) && op.sends(c) && !under(c, "version timeout group request count ms key")
+			return named(c, words+" "+placeWords) && op.sends(c) && !under(c, "version timeout group request count ms key")
 		})
 		isClient := func(c string) bool {
 			second := t.overlapIn([]string{c}, t.resolution)
@@ -326,16 +326,19 @@ func (t *table) findProcess() error {
 	return nil
 }
 
+// placeWords name no client by themselves, but each such place may number its own clients.
+const placeWords = "machine region zone az dc datacenter"
+
 // mayNameClient reports whether a column may be a part of the name of each client, as a host or a thread is.
 func (t *table) mayNameClient(column string) bool {
-	return named(column, processWords) && !named(column, "node "+scopeWords) && isFull(t.rows, column)
+	return named(column, processWords+" "+placeWords) && !named(column, "node "+scopeWords) && isFull(t.rows, column)
 }
 
 // wholeClient returns those of the candidates that together name the client, or nil. main is one that could name it
 // alone, or "". Another is needed if calls overlap without it. If sessions are checked, it is otherwise a question.
 func (t *table) wholeClient(main string, candidates []string) []string {
 	whole := algo.Filter(candidates, func(c string) bool { return c == main || t.mayNameClient(c) })
-	if main == "" && (whole == nil || t.overlapIn(whole, t.resolution) != nil) {
+	if main == "" && (!anyNamed(whole, processWords) || t.overlapIn(whole, t.resolution) != nil) {
 		return nil
 	}
 	for _, column := range algo.Minus(whole, []string{main}) {

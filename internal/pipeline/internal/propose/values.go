@@ -119,14 +119,26 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 			return len(text) > 1 && !isNumber(text) && guessWord(text) != history.WordOther
 		})
 	}
-	return t.pick(t.valueCandidates(op), wanted{
-		name: role + "." + op.name, words: valueWords + " " + digestWords,
+	name := role + "." + op.name
+	const words = valueWords + " " + digestWords
+	column := t.pick(t.valueCandidates(op), wanted{
+		name: name, words: words,
 		orElse: func(c string) bool { return isSuggested(c) || isShared(c) },
 		must:   func(c string) bool { return fits(c) && (isShared(c) || !isStatus(c)) },
 		prefer: []test{
 			isSuggested, func(c string) bool { return !t.isZeroField(op, c) }, not(isStatus), isShared, isOnItsSide,
 		},
 	})
+	if column == "" || t.stated.has(name) || named(column, words) || isSuggested(column) {
+		return column
+	}
+	// Only its texts speak for this column, and the number of a trial has such texts too. The value may then be what
+	// otherwise stands beside one, such as a version.
+	rivals := algo.Filter(t.free(op), func(c string) bool {
+		return c != column && named(c, versionWords+" "+positionWords) && !named(c, timeWords) && fits(c) &&
+			!t.hidesWrites(op, c)
+	})
+	return t.chooseValue(fmt.Sprintf("Which column has the value of %s?", op.name), name, append(rivals, column)...)
 }
 
 func (r *row) key() string { return r.in("key") }
