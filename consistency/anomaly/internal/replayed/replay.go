@@ -121,11 +121,24 @@ func (r *Replay) Fits(state int32, ops ...int32) bool {
 // nil if there was no such state.
 func (r *Replay) Since() []int32 {
 	for i := range slices.Backward(r.Order) {
-		if r.Fits(r.States[i]) {
+		if r.Fits(r.States[i]) && r.agreesWithRest(i) {
 			return r.Order[i:]
 		}
 	}
 	return nil
+}
+
+// agreesWithRest reports whether Order stays legal if a read that is the culprit comes before Order[i]. An unknown
+// initial state fits any read, but the other results may show that the object never had that value.
+func (r *Replay) agreesWithRest(i int) bool {
+	if !r.Explorer.Subject.Learns || r.Explorer.IsUpdate(r.Culprit) {
+		return true
+	}
+	state, isLegal := r.step(r.States[i], r.Culprit)
+	for ; isLegal && i < len(r.Order); i++ {
+		state, isLegal = r.step(state, r.Order[i])
+	}
+	return isLegal
 }
 
 // Miscounted returns an update that explains the culprit if it is applied not

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -43,6 +44,10 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 			seeds = append(seeds, w) // without such a write, the read may have seen an unknown initial value
 			break
 		}
+	}
+	if e.Subject.Learns { // the first read of the key may be what shows its unknown initial value
+		reads := algo.Filter(order.ByReturn(e.View), func(r int32) bool { return e.View.Key[r] == e.View.Key[x] && !e.IsUpdate(r) })
+		seeds = append(seeds, reads[:min(len(reads), 1)]...)
 	}
 	tested := e.Closure(seeds)
 	if e.CheckAt(anyLag, tested).Kind != spec.Violation ||
