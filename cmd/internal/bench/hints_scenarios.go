@@ -272,6 +272,11 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 			Err: fmt.Errorf("%s: there is nothing to measure, since the check is %s", path,
 				report.Summary(result.Report.Verdict)),
 		}
+	case remark.NoUsableHints.In(result.Report.Verdict.Remarks): // a violation stands without them
+		return s, &cli.Status{
+			Code: cli.ExitVacuous,
+			Err:  fmt.Errorf("%s: there is nothing to measure, since the oracle found no usable hints", path),
+		}
 	}
 	h := result.Report.Raw
 	// Save copies any YAML definitions into dir, and names all definitions in the header.
