@@ -84,7 +84,7 @@ func (c *checker) realTimeNotice(v *spec.Verdict, found []int32) string {
 	example := ""
 	if ok {
 		named := func(x int32) string { return fmt.Sprintf("%q at %s", phrase.Clip(s.ShownText(x), 40), s.Where(x)) }
-		example = fmt.Sprintf(", as if %s came after %s, which began %s after it had returned",
+		example = fmt.Sprintf(", as if %s came after %s, although the second began %s after the first had returned",
 			named(first), named(second), phrase.Duration(max(0, s.View.Clock().Gap(int(first), int(second)))))
 	}
 	return "the history passes only if writes take effect against real time" + example + ". This level allows that. " +
