@@ -26,6 +26,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 )
@@ -83,6 +84,8 @@ func driftCases() map[string]preparer {
 			return explainedRaw(ctx, h, pinyon.Options{}, io.Discard), err
 		},
 		"Elle's JSON":                 elleJSON,
+		"nested table":                nestedTable,
+		"converted to EDN":            convertedToEDN,
 		"transactions, explained":     explained(transactions, "strong-session-read-committed"),
 		"transactions, dry run":       dryRun(transactions),
 		"polls before an older write": pollsBeforeOlderWrite(1000),
@@ -228,6 +231,30 @@ func proved(s gen.Shape) preparer {
 			return r.Report.Verdict, err
 		}, err
 	}
+}
+
+// nestedTable reads and checks a table whose mapping has paths, and a column for each operation.
+func nestedTable(ctx context.Context) (benchedCheck, error) {
+	var rows bytes.Buffer
+	for i := range 10_000 {
+		fmt.Fprintf(&rows, `{"request":{"op":%q,"at":%d},"response":{"value":%d,"status":"OK","at":%d}}`+"\n",
+			[]string{"write", "read"}[i%2], 2*i, i/2, 2*i+1)
+	}
+	const mapping = "f=request.op,in.write=response.value,out.read=response.value,outcome=response.status," +
+		"invoke=request.at,return=response.at"
+	return func() (*spec.Verdict, error) {
+		r, err := pinyon.CheckFile(ctx, "-", pinyon.Options{Stdin: &rows, Model: "register", Map: mapping, Budget: time.Hour})
+		if err != nil {
+			return nil, err
+		}
+		return r.Report.Verdict, nil
+	}, nil
+}
+
+// convertedToEDN writes a history of several keys as EDN. It checks nothing.
+func convertedToEDN(context.Context) (benchedCheck, error) {
+	h, err := gen.Shape{Model: "kv", Clients: 16, Ops: 10_000, Keys: 100, Reads: .5, Seed: 1}.History()
+	return func() (*spec.Verdict, error) { return &spec.Verdict{}, importers.WriteEDN(io.Discard, h) }, err
 }
 
 // pollsBeforeOlderWrite has a client that reads a register many times, and then writes it with an older timestamp. The
