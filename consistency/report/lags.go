@@ -216,8 +216,8 @@ func (m Staleness) Sentences() (list []string) {
 		list = append(list, "No read could be measured.")
 	}
 	if m.Unhinted != nil {
-		list = append(list, fmt.Sprintf("The hints of %s at every bound were left out, because the values may "+
-			"contradict them.", counted(len(m.Unhinted), "key that fails", "keys that fail")))
+		list = append(list, fmt.Sprintf("The hints of %s were left out, because they contradict the history at every bound.",
+			counted(len(m.Unhinted), "key", "keys")))
 	}
 	if m.Ambiguous > 0 {
 		noHint := ", and no hint says which"
@@ -254,7 +254,7 @@ func (m Staleness) sentencesOnHints() (list []string) {
 			", because they do not number the operations in one sequence. "+
 			"The verdict and the smallest bounds do use these hints.")
 	}
-	if list == nil {
+	if list == nil && m.Unhinted == nil {
 		return []string{"No hints were used."}
 	}
 	return list

@@ -14,7 +14,7 @@ type lagsReport struct {
 // measuredLags is consistency.Lags in JSON. The table Key is embedded.
 type measuredLags struct {
 	Hints    []string `json:"hints"`                   // the oracles whose hints were used
-	Unhinted []string `json:"unhinted_keys,omitempty"` // keys whose hints were left out, since they fail at every bound
+	Unhinted []string `json:"unhinted_keys,omitempty"` // keys whose hints were left out, since they fit no bound
 	lagTableReport
 	ByValues    lagRowReport    `json:"by_values"` // the total, had there been no hints
 	Replica     *lagTableReport `json:"replica"`

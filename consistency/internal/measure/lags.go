@@ -37,8 +37,8 @@ type Lags struct {
 	// Ignored are the oracles whose hints do not give the writes positions in one sequence. They count only for
 	// the smallest bounds.
 	Ignored []string
-	// Unhinted are the keys whose hints the tables leave out, because they violate every bound. Such keys are looked for
-	// only with LagOptions.Smallest.
+	// Unhinted are the keys whose hints the tables leave out, because only those make them violate every bound. Such
+	// keys are looked for only with LagOptions.Smallest.
 	Unhinted []string
 
 	Key LagTable // the lag of each read behind the acknowledged writes of its own key

@@ -96,38 +96,68 @@ func (m *lagMeasurement) findSmallestBounds() error {
 			}
 		}
 	}
-	if err := m.dropDoubtfulHints(); err != nil {
+	if err := m.dropFalseHints(); err != nil {
 		return err
 	}
 	m.addEstimates()
 	return nil
 }
 
-// dropDoubtfulHints measures the keys that violate every bound again, by their values alone. The violation may be that
-// a read's value contradicts its hint, and the lag by that hint would then be false.
-func (m *lagMeasurement) dropDoubtfulHints() error {
+// dropFalseHints measures again, by their values alone, the keys that violate every bound only because of their hints.
+// A read's value may contradict its hint there, and the lag by that hint would be false.
+func (m *lagMeasurement) dropFalseHints() error {
 	at := slices.IndexFunc(m.searches, func(s *boundSearch) bool { return s.None })
 	if at < 0 || m.Oracles == nil || m.question.View.OnDemand {
 		return nil
 	}
 	anyLag := m.searches[at].unit.bound(m.searches[at].most)
-	verdict, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(anyLag),
-		m.optionsOfCheck(anyLag, m.o.Options))
-	if err != nil || verdict.Kind != spec.Violation || m.budget.Stopped() {
+	o := m.o.Options
+	withHints, err := m.verdictsOfKeys(anyLag, o)
+	if err != nil {
 		return err
 	}
-	fails := map[string]bool{}
-	for _, p := range verdict.Parts {
-		fails[p.Key] = p.Kind == spec.Violation
+	o.Oracles = nil
+	withoutHints, err := m.verdictsOfKeys(anyLag, o)
+	if err != nil || m.budget.Stopped() {
+		return err
 	}
+	usesHints := false
 	for _, key := range m.question.Keys() {
-		if fails[key.Name] || !verdict.Split {
+		if withHints[key.Name] == spec.Violation && withoutHints[key.Name] == spec.Consistent {
 			m.Unhinted = append(m.Unhinted, key.Name)
 			m.isUnhinted[key.Name] = true
+		} else if !m.o.HasOnlyKey || key.Name == m.o.OnlyKey {
+			usesHints = true
 		}
 	}
+	if m.Unhinted == nil {
+		return nil
+	}
 	m.o.Smallest = false // the bounds are known
-	return m.measure()
+	err = m.measure()
+	if !usesHints {
+		m.Oracles = nil
+	}
+	return err
+}
+
+// verdictsOfKeys checks all keys at a bound. If they are checked together, each gets the verdict of the whole.
+func (m *lagMeasurement) verdictsOfKeys(bound history.Lag, o strategy.Options) (map[string]spec.Kind, error) {
+	o = m.optionsOfCheck(bound, o)
+	verdict, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(bound), o)
+	if err != nil {
+		return nil, err
+	}
+	kinds := map[string]spec.Kind{}
+	for _, p := range verdict.Parts {
+		kinds[p.Key] = p.Kind
+	}
+	if !verdict.Split {
+		for _, key := range m.question.Keys() {
+			kinds[key.Name] = verdict.Kind
+		}
+	}
+	return kinds, nil
 }
 
 func (m *lagMeasurement) addSearch(u unit, smallest *Smallest, most int64) {

@@ -39,18 +39,15 @@ func (input *Input) joinRetries(o *settings.Options) error {
 	input.Raw = joined.Raw
 	if !o.Converting {
 		dropRequests(input.Raw)
+	} else if joined.SeveralClients != "" { // a check of the converted file can no longer tell
+		input.Imported.Warnings = append(input.Imported.Warnings, SharedIDWarning(joined.SeveralClients))
 	}
 	return nil
 }
 
-// KeepAttempts prepares a history that is to be written. It gets back the attempts of its requests, so that a later
-// check joins them itself, and has the same doubts. Its header says which results mean "duplicate". A model must not see
-// those statements, because it takes any stated result to need no guess.
-func (input *Input) KeepAttempts() {
-	if input.Attempts != nil {
-		input.Attempts.Header = input.Raw.Header
-		input.Raw = input.Attempts
-	}
+// KeepDuplicateStatements makes the header of a history that is to be written say which results mean "duplicate". A
+// model must not see those statements, because it takes any stated result to need no guess.
+func (input *Input) KeepDuplicateStatements() {
 	answers, _ := reading.ParseAnswers(input.Answers) // applyAnswers has reported any mistake
 	input.Raw.Header.Answers = answers.RemainingForMerge()
 }
@@ -108,4 +105,10 @@ func (input *Input) SeparateAttempts() {
 	input.Raw = input.Attempts.Select(algo.Identity(input.Attempts.Len()))
 	input.Raw.Header = header
 	dropRequests(input.Raw)
+}
+
+// SharedIDWarning returns the text about a request, at the given place, whose id several clients use.
+func SharedIDWarning(where string) string {
+	return "calls of different clients count as one request, as for " + where +
+		". That is right if they share ids on purpose. " + retries.OwnIDsAdvice
 }

@@ -11,10 +11,3 @@
   new: 'ClockError.All += 0'
   test: TestCoarseTimesAreAllowedFor
   package: internal/pipeline
-
-- rule: A converted history keeps the attempts of its requests.
-  file: retries.go
-  old: 'if input.Attempts != nil {'
-  new: 'if false {'
-  test: TestRetriesWarnOfTheirDoubts
-  package: internal/pipeline
