@@ -89,6 +89,20 @@ func (r *Report) warnUnmatched(format string, args ...any) {
 	r.markUnmatched()
 }
 
+// warnOfUnknownLines warns of lines, if there are any, that were left out although nothing says what they are.
+func (r *Report) warnOfUnknownLines(what string, lines []int32) {
+	if lines != nil {
+		numbers := algo.Map(lines, func(line int32) string { return fmt.Sprint(line) })
+		r.warn("%s; make sure that this omits no operation (line %s)", what, phrase.Some(numbers))
+		r.UnknownLines = append(r.UnknownLines, r.Warnings[len(r.Warnings)-1])
+	}
+}
+
+// warnOfTitles warns of the text above the header of a CSV table whose rows have been read.
+func (r *Report) warnOfTitles(src *source) {
+	r.warnOfUnknownLines("the text above the header is left out", src.titles)
+}
+
 // markUnmatched lists the latest warning in Unmatched.
 func (r *Report) markUnmatched() { r.Unmatched = append(r.Unmatched, r.Warnings[len(r.Warnings)-1]) }
 

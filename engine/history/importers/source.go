@@ -27,7 +27,7 @@ type source struct {
 	names, plainNames resolver // with and without the chosen model; see resolve
 
 	layout     layout   // of a table
-	titles     []string // the numbers of the lines above the header of a CSV table, unless they are blank or comments
+	titles     []int32  // the numbers of the lines above the header of a CSV table, unless they are blank or comments
 	besideRows []string // the fields that layout.rowsAt passes over
 
 	exact bool // -1 is a time like any other

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // tableReader reads rows by a mapping.
@@ -31,7 +32,7 @@ type tableReader struct {
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64             // that of opts, less any resolution that it includes
 	lastSkipped int32             // the latest line that skip= has left out because it names no operation
-	unknown     []string          // the numbers of such lines, if they have no type either
+	unknown     []int32           // such lines, if they have no type either
 	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
@@ -189,7 +190,9 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
 func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
 	r.warnOfUnmappedConditions()
-	r.warnOfUnknownLines()
+	r.rep.warnOfTitles(r.src)
+	skipped := phrase.Counted(len(r.unknown), "line that has", "lines that have")
+	r.rep.warnOfUnknownLines("skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
 	if r.m.columns["version"] != nil && r.m.columns["if"] == nil {
 		r.rep.warnMayHide("version= only tells what the conditions of if= mean, and the mapping has none, so the column "+
 			"%s is not checked; remove version=, or map the column as a hint", r.m.joined("version"))

@@ -112,6 +112,8 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a row with two times", times, row + `{"s":2,"e":3}`, "skip= leaves out line 2"},
 		{"a return needs no name", "process=p,type=t,time=at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
 		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
+		{"the same beside a line without a type", "process=p,type=t,time=at,skip=|gc",
+			`[{"t":"gc"},{"msg":"hi"},` + strings.Replace(events, "\n", ",", 1) + "]", unknown + "1)"},
 		{"a type that the user names", "process=p,type=t,time=at,skip=|gc", events + `{"t":"gc"}`, "ok @0..1\n(end)"},
 	})
 }
@@ -123,6 +125,13 @@ func TestLinesAboveAHeader(t *testing.T) {
 		{"free text", "unit=ns", "# run 7\na wrote 2\n\nand 3\n" + table, warning + "(line 2, 4)"},
 		{"nothing that has words", "unit=ns", "sep=,\r\n# run 7\n,,\n-----\n\n" + table, "ok @0..1\n(end)"},
 	})
+}
+
+func TestLinesAboveTheHeaderOfTurnpike(t *testing.T) {
+	const text = "0,3,Invocation,inc,4\nUniqueID,ClientID,Kind,Action,Payload\n1,4,Invocation,inc,4\n"
+	if _, report, err := load(text, Options{}); err != nil || len(report.UnknownLines) != 1 {
+		t.Errorf("got %+v and %v", report, err)
+	}
 }
 
 func TestAVersionWithoutConditionsIsNotChecked(t *testing.T) {

@@ -6,11 +6,9 @@ package importers
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/phrase"
 )
 
 // answerPrefix starts the path of a column of the response, as in answer.status.
@@ -100,12 +98,13 @@ func (r *tableReader) firstText(row *tableRow, names ...string) string {
 // skipRow counts a row that names no operation. Its text cannot show whether it is a harmless message or an operation
 // in another notation, so unless skip= names its type, the user must say that.
 func (r *tableReader) skipRow(row *tableRow) {
-	if row.line > r.lastSkipped { // the rows may be read several times
+	// The rows may be read several times, and several may share a line.
+	if row.line > r.lastSkipped {
 		r.lastSkipped = row.line
 		r.rep.skip(row.line, "no "+r.m.joined("f"))
-		if r.firstText(row, "type", "direction") == "" {
-			r.unknown = append(r.unknown, strconv.Itoa(int(row.line)))
-		}
+	}
+	if r.firstText(row, "type", "direction") == "" && (r.unknown == nil || row.line > r.unknown[len(r.unknown)-1]) {
+		r.unknown = append(r.unknown, row.line)
 	}
 	mayBeCutOff := !r.src.isTable && row.line == r.src.line(len(r.src.text)) // JSON would be malformed
 	hasTimes := r.firstText(row, "invoke") != "" && r.firstText(row, "return", "took") != "" && r.m.columns["pair"] == nil
@@ -113,18 +112,6 @@ func (r *tableReader) skipRow(row *tableRow) {
 		r.warnOnce("skip", r.rep.warnEitherWay, "skip= leaves out line %d, which may be an operation that lacks its "+
 			"name or was cut off; correct or remove that line", row.line)
 	}
-}
-
-// warnOfUnknownLines lists the lines that were left out although nothing says what they are.
-func (r *tableReader) warnOfUnknownLines() {
-	warn := func(what string, lines []string) {
-		if lines != nil {
-			r.rep.warn("%s; make sure that this omits no operation (line %s)", what, phrase.Some(lines))
-			r.rep.UnknownLines = append(r.rep.UnknownLines, r.rep.Warnings[len(r.rep.Warnings)-1])
-		}
-	}
-	warn("the text above the header is left out", r.src.titles)
-	warn("skip= leaves out "+phrase.Counted(len(r.unknown), "line that has", "lines that have")+" no "+r.m.joined("f"), r.unknown)
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -82,12 +81,12 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 }
 
 // titlesIn returns the numbers of the lines of a text that have words, other than comments and Excel's line sep=;.
-func titlesIn(text string) (numbers []string) {
+func titlesIn(text string) (numbers []int32) {
 	for i, line := range strings.Split(text, "\n") {
 		isEmpty := strings.Trim(line, ",;|\"-+=: \t\r") == ""
-		namesSeparator := i == 0 && strings.HasPrefix(line, "sep=")
+		namesSeparator := i == 0 && strings.HasPrefix(strings.TrimPrefix(line, `"`), "sep=")
 		if !isEmpty && !namesSeparator && !history.IsBlankOrComment(line) {
-			numbers = append(numbers, strconv.Itoa(i+1))
+			numbers = append(numbers, int32(i+1))
 		}
 	}
 	return numbers

@@ -63,6 +63,7 @@ func readTurnpikeEvents(src *source, o *Options, rep *Report) (*history.Raw, err
 	if err := src.rows(r.checkNames, r.row); err != nil {
 		return nil, err
 	}
+	rep.warnOfTitles(src)
 	model := ""
 	if r.clientInterface {
 		model = "kv"

@@ -216,7 +216,7 @@
 
 - rule: A get-and-add returns the count before its addition.
   file: tableconditions.go
-  old: 'history.Int(old + amount)'
+  old: 'history.Int(old+amount)'
   new: 'history.Int(old)'
   test: TestTrueAnswersLeadToTheRightVerdict
   package: internal/pipeline/internal/propose
@@ -500,7 +500,7 @@
   test: TestMalformedMonotonic
 
 - rule: A skipped line of unknown meaning gets a warning.
-  file: table.go
-  old: 'r.warnOfUnknownLines()'
+  file: tablepairs.go
+  old: 'r.unknown = append(r.unknown, row.line)'
   new: ''
   test: TestRowsThatAreNoOperations
