@@ -26,6 +26,7 @@ import (
 	"pinyon/cmd/internal/hintbench"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
@@ -272,10 +273,11 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 			Err: fmt.Errorf("%s: there is nothing to measure, since the check is %s", path,
 				report.Summary(result.Report.Verdict)),
 		}
-	case remark.NoUsableHints.In(result.Report.Verdict.Remarks): // a violation stands without them
+	// A violation stands without hints. Each oracle that has found none leaves a notice.
+	case algo.Count(result.Report.Verdict.Remarks, remark.NoUsableHints.Is) == len(result.Definitions.Oracles):
 		return s, &cli.Status{
 			Code: cli.ExitVacuous,
-			Err:  fmt.Errorf("%s: there is nothing to measure, since the oracle found no usable hints", path),
+			Err:  fmt.Errorf("%s: there is nothing to measure, since no oracle found usable hints", path),
 		}
 	}
 	h := result.Report.Raw
