@@ -61,8 +61,8 @@ func Follow(ctx context.Context, path string, o Options, notice func(string)) (*
 // read of null means, go into its header, so that it keeps its verdict when it is written in another format. If
 // the model is defined by a YAML file, the header gets only the file's name, so a written history needs a copy of
 // that file beside it. If path is a directory of Jepsen's results, the header also gets the model and the level
-// that CheckFile would infer. The report says which format was read, and what was skipped. A warning about how a
-// table was read is an error, unless Options.Allow accepts it, since a check of the result could not repeat it.
+// that CheckFile would infer. The report says which format was read, and what was skipped. A warning about how the
+// file was read is an error, unless Options.Allow accepts it, since a check of the result could not repeat it.
 func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *importers.Report, error) {
 	return pipeline.ReadFile(ctx, path, o.internal())
 }

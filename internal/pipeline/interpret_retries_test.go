@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -167,6 +168,7 @@ func TestRetriesWithTwoResults(t *testing.T) {
 func wantAnswerInEachFormat(t *testing.T, rows string, options pipeline.Options, want string) {
 	path, o := attemptsFile(t, rows, options)
 	wantAnswer(t, path, o, want)
+	o.Allow = remark.AllWarnings()
 	h, _, err := pipeline.ReadFile(t.Context(), path, o)
 	if err != nil { // attempts that contradict each other cannot be converted
 		return
@@ -197,7 +199,12 @@ func TestRetriesWarnOfTheirDoubts(t *testing.T) {
 		"different clients share a request id":    "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,1,5,6,ok",
 		"calls of different clients count as one": "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,2,5,6,ok",
 	} {
-		wantAnswerInEachFormat(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true}, want)
+		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true})
+		wantAnswer(t, path, o, want)
+		o.Allow = nil
+		if _, _, err := pipeline.ReadFile(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), "add --allow") {
+			t.Errorf("%s: converting gives %v", rows, err)
+		}
 	}
 }
 

@@ -28,16 +28,15 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	o.Converting = true
 	input, err := interpret.Load(ctx, path, &o)
 	if malformed, ok := errors.AsType[*history.Error](err); ok && malformed.NoFormat {
-		err = fmt.Errorf("%w. If the file is a table, pinyon check proposes a --map for it", err)
+		err = fmt.Errorf("%w. pinyon check can propose such a mapping", err)
 	}
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}
-	// A check of the written history could no longer tell how the file was read, and would pass in silence.
-	if question := o.Policy().Ask(explain.ImportWarnings(input.Imported)); question != nil {
+	if question := o.Policy().Ask(explain.LostInConversion(input)); question != nil {
 		return nil, nil, errs.Classify(errs.Malformedf("%s: %w", o.Title(path), question))
 	}
-	input.KeepAttempts()
+	input.KeepDuplicateStatements()
 	// Reject a header that names an unknown model, or a model file in another directory. The header may list
 	// several models, for different keys, and EachModel visits each.
 	_, err = definitions.EachModel(input.Raw.Header.Model, func(r definitions.ModelRule) (e models.Entry, err error) {

@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -198,7 +199,8 @@ func benchHistory(console *cli.Console, job *benchJob) (*history.Raw, error) {
 		return h, nil
 	}
 	model, _ := console.ChosenModel()
-	h, _, err := pinyon.ReadFile(console.Context, job.File, pinyon.Options{Model: model})
+	o := pinyon.Options{Model: model, Allow: remark.AllWarnings()} // a doubtful reading can still be timed
+	h, _, err := pinyon.ReadFile(console.Context, job.File, o)
 	return h, err
 }
 

@@ -58,6 +58,12 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 	r.Report.DropRemarks(func(n spec.Remark) bool { return remark.FileReading.Is(n) && slices.Contains(texts, n.Text) })
 }
 
+// LostInConversion returns the warnings that a check of the input may give, but a check of its operations, once they
+// have been written to another file, no longer could.
+func LostInConversion(input *interpret.Input) spec.Remarks {
+	return append(ImportWarnings(input.Imported), warningsOfDoubts(doubtsOf(input))...)
+}
+
 // ImportWarnings returns the warnings about how a file was read that bear on a pass or on a violation.
 func ImportWarnings(imported *importers.Report) spec.Remarks {
 	warnings := importWarningsFor(spec.Violation, imported)

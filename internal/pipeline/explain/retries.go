@@ -39,28 +39,44 @@ func warnOfRetries(r *decide.Result, input *interpret.Input) {
 		remark.RetryResultsDiffer.Note(&r.Report, "a request with different answers is shown as pending, because "+
 			"a violation then does not depend on which is right", input.DisputedResult.Error())
 	}
-	doubts := input.RetryDoubts
-	if s := r.Report.Subject; s != nil && len(doubts.Provisional) > 0 {
-		s.Provisional = cmp.Or(whyRetriesMayUndo(r, doubts.Provisional), s.Provisional)
+	if s, reasons := r.Report.Subject, input.RetryDoubts.Provisional; s != nil && len(reasons) > 0 {
+		s.Provisional = cmp.Or(whyRetriesMayUndo(r, reasons), s.Provisional)
 	}
+	r.Warn(RetryWarnings(r, doubtsOf(input))...)
+}
+
+// doubtsOf returns the doubts about retries, without that about a limit on pending operations if there is none.
+func doubtsOf(input *interpret.Input) retries.Doubts {
+	doubts := input.RetryDoubts
 	if input.Raw.Header.PendingExpires <= 0 {
 		doubts.Unlimited = ""
 	}
-	r.Warn(RetryWarnings(r, doubts)...)
+	return doubts
 }
 
 // RetryWarnings returns a warning for each of the doubts that bears on the verdict of r.
-func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Remark) {
+func RetryWarnings(r *decide.Result, doubts retries.Doubts) []spec.Remark {
+	if r.Report.Verdict.Kind != spec.Consistent {
+		return warningsOfDoubts(retries.Doubts{SeveralClients: doubts.SeveralClients})
+	}
+	if r.OrdersSessionsByTime() {
+		doubts.LeftSession = ""
+	}
+	if len(r.Definitions.Oracles) == 0 {
+		doubts.DisputedHints = ""
+	}
+	return warningsOfDoubts(doubts)
+}
+
+// warningsOfDoubts returns a warning for each of the doubts.
+func warningsOfDoubts(doubts retries.Doubts) (warnings []spec.Remark) {
 	if doubts.SeveralClients != "" {
 		warnings = append(warnings, remark.SharedRequestID.Warning(
 			"different clients share a request id",
 			"calls of different clients count as one request, as for "+doubts.SeveralClients+
 				". That is right if they share ids on purpose. "+retries.OwnIDsAdvice))
 	}
-	if r.Report.Verdict.Kind != spec.Consistent {
-		return warnings
-	}
-	if doubts.LeftSession != "" && !r.OrdersSessionsByTime() {
+	if doubts.LeftSession != "" {
 		warnings = append(warnings, remark.RetryOutsideSession.Warning(
 			"some retries lack session order",
 			"a request is not in the session that got its answer, because that session made other calls since the "+
@@ -73,7 +89,7 @@ func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Rem
 			"--pending-expires was not applied to requests with several pending attempts and no answer, such as "+
 				doubts.Unlimited+", so the check may have missed that one took effect too late"))
 	}
-	if doubts.DisputedHints != "" && len(r.Definitions.Oracles) > 0 {
+	if doubts.DisputedHints != "" {
 		warnings = append(warnings, remark.RetryHintsDiffer.Warning(
 			"the hints of some retries were not used",
 			"the answers to one request have different hints, as for "+doubts.DisputedHints+

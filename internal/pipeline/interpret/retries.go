@@ -39,8 +39,6 @@ func (input *Input) joinRetries(o *settings.Options) error {
 	input.Raw = joined.Raw
 	if !o.Converting {
 		dropRequests(input.Raw)
-	} else if joined.SeveralClients != "" { // a check of the converted file can no longer tell
-		input.Imported.Warnings = append(input.Imported.Warnings, SharedIDWarning(joined.SeveralClients))
 	}
 	return nil
 }
@@ -105,10 +103,4 @@ func (input *Input) SeparateAttempts() {
 	input.Raw = input.Attempts.Select(algo.Identity(input.Attempts.Len()))
 	input.Raw.Header = header
 	dropRequests(input.Raw)
-}
-
-// SharedIDWarning returns the text about a request, at the given place, whose id several clients use.
-func SharedIDWarning(where string) string {
-	return "calls of different clients count as one request, as for " + where +
-		". That is right if they share ids on purpose. " + retries.OwnIDsAdvice
 }
