@@ -179,7 +179,7 @@ func (in *Input) LagSentences(m Staleness) []string {
 		list = append(list, "These figures are for a bound alone. With the session guarantees of the level, "+
 			"the history may need a greater bound, or fail at every bound.")
 	}
-	if m.Key.Total.Reads == 0 || m.Estimated > 0 || !in.explainsGreaterLag(&m.Key) {
+	if m.Key.Total.Reads == 0 || m.Estimated > 0 || m.Unhinted != nil || !in.explainsGreaterLag(&m.Key) {
 		return list
 	}
 	return slices.Insert(list, 0, "The table gives only a lower bound on the lag of each read. The "+

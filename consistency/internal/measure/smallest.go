@@ -123,7 +123,8 @@ func (m *lagMeasurement) dropFalseHints() error {
 	}
 	usesHints := false
 	for _, key := range m.question.Keys() {
-		if withHints[key.Name] == spec.Violation && withoutHints[key.Name] == spec.Consistent {
+		byValues, isKnown := withoutHints[key.Name]
+		if withHints[key.Name] == spec.Violation && isKnown && byValues == spec.Consistent {
 			m.Unhinted = append(m.Unhinted, key.Name)
 			m.isUnhinted[key.Name] = true
 		} else if !m.o.HasOnlyKey || key.Name == m.o.OnlyKey {
@@ -141,11 +142,12 @@ func (m *lagMeasurement) dropFalseHints() error {
 	return err
 }
 
-// verdictsOfKeys checks all keys at a bound. If they are checked together, each gets the verdict of the whole.
+// verdictsOfKeys checks all keys at a bound. It returns nothing if several can only be checked together.
 func (m *lagMeasurement) verdictsOfKeys(bound history.Lag, o strategy.Options) (map[string]spec.Kind, error) {
 	o = m.optionsOfCheck(bound, o)
+	o.NoSplit = false
 	verdict, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(bound), o)
-	if err != nil {
+	if err != nil || !verdict.Split && len(m.question.Keys()) > 1 {
 		return nil, err
 	}
 	kinds := map[string]spec.Kind{}
@@ -153,9 +155,7 @@ func (m *lagMeasurement) verdictsOfKeys(bound history.Lag, o strategy.Options) (
 		kinds[p.Key] = p.Kind
 	}
 	if !verdict.Split {
-		for _, key := range m.question.Keys() {
-			kinds[key.Name] = verdict.Kind
-		}
+		kinds[m.question.Keys()[0].Name] = verdict.Kind
 	}
 	return kinds, nil
 }
