@@ -34,7 +34,9 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 		return nil, nil, errs.Classify(err)
 	}
 	if question := o.Policy().Ask(explain.LostInConversion(input)); question != nil {
-		return nil, nil, errs.Classify(errs.Malformedf("%s: %w", o.Title(path), question))
+		return nil, nil, errs.Classify(errs.Malformedf(
+			"%s: a check of this file may warn as follows, but one of the converted history could not:\n  %w",
+			o.Title(path), question))
 	}
 	input.KeepDuplicateStatements()
 	// Reject a header that names an unknown model, or a model file in another directory. The header may list

@@ -14,6 +14,7 @@ import (
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/read"
+	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
@@ -61,7 +62,13 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 // LostInConversion returns the warnings that a check of the input may give, but a check of its operations, once they
 // have been written to another file, no longer could.
 func LostInConversion(input *interpret.Input) spec.Remarks {
-	return append(ImportWarnings(input.Imported), warningsOfDoubts(doubtsOf(input))...)
+	doubts := input.RetryDoubts
+	doubts.Unlimited = "" // a joined request still shows that
+	warnings := append(ImportWarnings(input.Imported), warningsOfDoubts(doubts)...)
+	if discarded := input.AnswerRemarks.Unchecked; len(discarded) > 0 {
+		warnings = append(warnings, reconsider.WarningOfUnchecked(discarded))
+	}
+	return warnings
 }
 
 // ImportWarnings returns the warnings about how a file was read that bear on a pass or on a violation.

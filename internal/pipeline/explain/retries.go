@@ -42,16 +42,11 @@ func warnOfRetries(r *decide.Result, input *interpret.Input) {
 	if s, reasons := r.Report.Subject, input.RetryDoubts.Provisional; s != nil && len(reasons) > 0 {
 		s.Provisional = cmp.Or(whyRetriesMayUndo(r, reasons), s.Provisional)
 	}
-	r.Warn(RetryWarnings(r, doubtsOf(input))...)
-}
-
-// doubtsOf returns the doubts about retries, without that about a limit on pending operations if there is none.
-func doubtsOf(input *interpret.Input) retries.Doubts {
 	doubts := input.RetryDoubts
 	if input.Raw.Header.PendingExpires <= 0 {
 		doubts.Unlimited = ""
 	}
-	return doubts
+	r.Warn(RetryWarnings(r, doubts)...)
 }
 
 // RetryWarnings returns a warning for each of the doubts that bears on the verdict of r.

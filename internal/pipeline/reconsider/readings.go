@@ -414,15 +414,19 @@ func warnOfMisreadResults(r *decide.Result, guesses []guessed.Guess) {
 
 // warnOfUnchecked adds to a pass one warning about the results that the model did not get in full.
 func warnOfUnchecked(r *decide.Result, all []guessed.Unchecked) {
-	if len(all) == 0 || r.Report.Verdict.Kind != spec.Consistent {
-		return
+	if len(all) > 0 && r.Report.Verdict.Kind == spec.Consistent {
+		r.Warn(WarningOfUnchecked(all))
 	}
+}
+
+// WarningOfUnchecked returns the warning about one or more such results.
+func WarningOfUnchecked(all []guessed.Unchecked) spec.Remark {
 	names := phrase.And(slices.Compact(algo.Sorted(algo.Map(all, func(u guessed.Unchecked) string { return u.Operation }))))
 	example := all[0]
-	r.Warn(remark.ResultsDiscarded.Warning(
+	return remark.ResultsDiscarded.Warning(
 		"results of "+names+" were not fully checked",
 		fmt.Sprintf("results of %s were not fully checked, such as %s at %s. If they say more than success or "+
 			"refusal, such as a length, a version or an old value, a fault may show only there. If they do not, name them "+
 			"in --answer by one value or range, such as 200..299",
-			names, anomaly.Clip(example.Example.Text(), 60), example.Where)))
+			names, anomaly.Clip(example.Example.Text(), 60), example.Where))
 }
