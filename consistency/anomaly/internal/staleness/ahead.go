@@ -46,7 +46,8 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 		}
 	}
 	if e.Subject.Learns { // the first read of the key may be what shows its unknown initial value
-		reads := algo.Filter(order.ByReturn(e.View), func(r int32) bool { return e.View.Key[r] == e.View.Key[x] && !e.IsUpdate(r) })
+		readsKey := func(r int32) bool { return e.View.Key[r] == e.View.Key[x] && !e.IsUpdate(r) }
+		reads := algo.Filter(order.ByReturn(e.View), readsKey)
 		seeds = append(seeds, reads[:min(len(reads), 1)]...)
 	}
 	tested := e.Closure(seeds)
