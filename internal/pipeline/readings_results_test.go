@@ -198,7 +198,12 @@ func TestStalenessSaysWhichDesignItAssumed(t *testing.T) {
 			o.Staleness = true
 			o.Level = level
 			got := reportOf(t, text, o)
-			if !strings.Contains(got, "With hints (oracle key-version)") || !strings.Contains(got, "The hints fit if") {
+			use := "With hints (oracle key-version)"
+			if level == "sequential" && o.Oracles != nil {
+				// That level passes under a design in which the versions run against real time, so they give no lags.
+				use = "The hints of 1 key were left out"
+			}
+			if !strings.Contains(got, use) || !strings.Contains(got, "The hints fit if") {
 				t.Errorf("level %q: the design is not named: %s", level, got)
 			}
 		}
