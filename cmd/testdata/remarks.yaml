@@ -943,6 +943,16 @@ states-multiply:
 stronger-level-fails:
   check: $INPUTS/own-writes-a.jsonl --level read-your-writes
 
+title-skipped:
+  status: 65
+  check: h.csv --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end,unit=ms
+  files:
+    h.csv: |
+      a,put,x,2,10,15
+      client,op,key,value,start,end
+      a,put,x,1,0,5
+      b,get,x,1,20,25
+
 total-from-reads:
   status: 0
   check: $INPUTS/transfer-went-elsewhere.edn --model bank

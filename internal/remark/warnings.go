@@ -43,7 +43,9 @@ var (
 	KeylessOperations = question("keyless-operations", Passes, AnyWindow,
 		"Some operations have no key, and were checked as an object of their own.")
 	LinesSkipped = question("lines-skipped", AnyVerdict, AnyWindow,
-		"Lines above a table's header, or under an empty `skip=`, were left out. The verdict assumes that none is an operation.")
+		"An empty `skip=` left out lines of a table, and the verdict assumes that none of them is an operation.")
+	TitleSkipped = ambiguity("title-skipped", AnyVerdict, AnyWindow,
+		"Text above the header of a table was left out, and may be an operation.")
 	RestsOnIgnored = caution("rests-on-ignored", Violations, LastWindow,
 		"`--ignore` left out an operation that no model knows, and the violation assumes that it changed nothing.")
 	WatchesUnchecked = unchecked("watches-unchecked", AnyVerdict, AnyWindow,

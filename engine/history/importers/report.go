@@ -33,7 +33,8 @@ type Report struct {
 	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
 	MayAccuse         []string        // those of Warnings that tell of a reading which can cause a false violation
 	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
-	UnknownLines      []string        // those of Warnings that tell of skipped lines which may be operations
+	UnknownLines      []string        // those of Warnings that tell of lines left out by skip=, which may be operations
+	Titles            []string        // those of Warnings that tell of text above a header, which may be an operation too
 	Unmatched         []string        // those of Warnings that tell of a part of the mapping which matches nothing
 	AboutOrigin       string          // the one of Warnings that gives Header.TimeOrigin, or ""
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
@@ -89,18 +90,23 @@ func (r *Report) warnUnmatched(format string, args ...any) {
 	r.markUnmatched()
 }
 
-// warnOfUnknownLines warns of lines, if there are any, that were left out although nothing says what they are.
-func (r *Report) warnOfUnknownLines(what string, lines []int32) {
-	if lines != nil {
-		numbers := algo.Map(lines, func(line int32) string { return fmt.Sprint(line) })
-		r.warn("%s; make sure that this omits no operation (line %s)", what, phrase.Some(numbers))
-		r.UnknownLines = append(r.UnknownLines, r.Warnings[len(r.Warnings)-1])
+// warnOfLeftOut warns of lines, if there are any, that were left out although nothing says what they are. It also adds
+// the warning to list.
+func (r *Report) warnOfLeftOut(list *[]string, what string, lines []int32) {
+	if lines == nil {
+		return
 	}
+	where := "line " + phrase.Some(algo.Map(lines, func(line int32) string { return fmt.Sprint(line) }))
+	if len(lines) > 1 {
+		where = strings.Replace(where, "line", "lines", 1)
+	}
+	r.warn("%s; make sure that this omits no operation (%s)", what, where)
+	*list = append(*list, r.Warnings[len(r.Warnings)-1])
 }
 
 // warnOfTitles warns of the text above the header of a CSV table whose rows have been read.
 func (r *Report) warnOfTitles(src *source) {
-	r.warnOfUnknownLines("the text above the header is left out", src.titles)
+	r.warnOfLeftOut(&r.Titles, "the text above the header is left out", src.titles)
 }
 
 // markUnmatched lists the latest warning in Unmatched.
@@ -182,7 +188,7 @@ func (r *Report) Lines() []string {
 		lines = append(lines, "values are [key value]")
 	}
 	if r.Skipped > 0 {
-		lines = append(lines, fmt.Sprintf("%d lines were not read as operations:", r.Skipped))
+		lines = append(lines, phrase.Counted(r.Skipped, "line was not read as an operation:", "lines were not read as operations:"))
 		lines = append(lines, phrase.Each(r.SkippedFirst, func(s string) string { return "  " + s })...)
 	}
 	if len(r.Dropped) > 0 {

@@ -177,7 +177,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 			return nil, err
 		}
 	}
-	r.warnOfWhatIsLeftOut(h)
+	r.warnOfWhatIsLeftOut()
 	if isDate(r.clock.way) && !m.noClock {
 		history.CountFromFirstCall(h)
 	}
@@ -188,11 +188,11 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 }
 
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
-func (r *tableReader) warnOfWhatIsLeftOut(h *history.Raw) {
+func (r *tableReader) warnOfWhatIsLeftOut() {
 	r.warnOfUnmappedConditions()
 	r.rep.warnOfTitles(r.src)
 	skipped := phrase.Counted(len(r.unknown), "line that has", "lines that have")
-	r.rep.warnOfUnknownLines("skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
+	r.rep.warnOfLeftOut(&r.rep.UnknownLines, "skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
 	if r.m.columns["version"] != nil && r.m.columns["if"] == nil {
 		r.rep.warnMayHide("version= only tells what the conditions of if= mean, and the mapping has none, so the column "+
 			"%s is not checked; remove version=, or map the column as a hint", r.m.joined("version"))

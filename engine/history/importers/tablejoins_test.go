@@ -19,7 +19,7 @@ func checkTableCases(t *testing.T, common string, cases []tableCase) {
 			if err != nil {
 				got = err.Error()
 			} else {
-				got = show(h) + strings.Join(slices.Concat(report.MayHide, report.UnknownLines), "\n") + "(end)"
+				got = show(h) + strings.Join(slices.Concat(report.MayHide, report.UnknownLines, report.Titles), "\n") + "(end)"
 			}
 			if !strings.Contains(got, c.want) {
 				t.Errorf("got\n%s\nwant %s", got, c.want)
@@ -92,8 +92,8 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"without the user's word", "invoke=s,return=e", row + "done\n", "-:2: the row names no operation; if such"},
 		{"nothing to skip", times, row, "ok @0..1\n(end)"},
 		{"JSON", times, `{"msg":"hi"}` + "\n" + row, unknown + "1)"},
-		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", "(line 1, 3)"},
-		{"many lines", times, row + strings.Repeat("hi\n", 12), "(line 2, 3, 4, 5, 6, 7, 8, 9, 10, 11 and 2 more)"},
+		{"text around JSON", times, "Starting, with 3 nodes\n" + row + "[INFO] done\n", "(lines 1, 3)"},
+		{"many lines", times, row + strings.Repeat("hi\n", 12), "(lines 2, 3, 4, 5, 6, 7, 8, 9, 10, 11 and 2 more)"},
 		{"rows that are read twice", times + ",in=k,version=s", row + "hi\n", "1 line that has no op"},
 		{"damaged JSON", times, row + `"s":2,"e":3}` + "\n", "expected a JSON object"},
 		{"a banner in brackets", times, "[INFO] starting\n" + row, unknown + "1)"},
@@ -122,14 +122,14 @@ func TestLinesAboveAHeader(t *testing.T) {
 	const table, warning = "op,s,e\nput,0,1\n", "the text above the header is left out; make sure that this omits no operation "
 	checkTableCases(t, "f=op,invoke=s,return=e", []tableCase{
 		{"a row", "unit=ns", "put,2,3\n" + table, warning + "(line 1)"},
-		{"free text", "unit=ns", "# run 7\na wrote 2\n\nand 3\n" + table, warning + "(line 2, 4)"},
+		{"free text", "unit=ns", "# run 7\na wrote 2\n\nand 3\n" + table, warning + "(lines 2, 4)"},
 		{"nothing that has words", "unit=ns", "sep=,\r\n# run 7\n,,\n-----\n\n" + table, "ok @0..1\n(end)"},
 	})
 }
 
 func TestLinesAboveTheHeaderOfTurnpike(t *testing.T) {
 	const text = "0,3,Invocation,inc,4\nUniqueID,ClientID,Kind,Action,Payload\n1,4,Invocation,inc,4\n"
-	if _, report, err := load(text, Options{}); err != nil || len(report.UnknownLines) != 1 {
+	if _, report, err := load(text, Options{}); err != nil || len(report.Titles) != 1 {
 		t.Errorf("got %+v and %v", report, err)
 	}
 }

@@ -102,6 +102,7 @@ func importWarningsFor(verdict spec.Kind, imported *importers.Report) (warnings 
 		return nil
 	}
 	add(remark.LinesSkipped, "some lines of the table were left out", imported.UnknownLines...)
+	add(remark.TitleSkipped, "the text above the header was left out", imported.Titles...)
 	return warnings
 }
 

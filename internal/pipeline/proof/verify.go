@@ -61,7 +61,7 @@ func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (ve
 	if err != nil {
 		return failed(err)
 	}
-	result.Notes = slices.Concat(v.Imported.UnknownLines, v.differences(), result.Notes)
+	result.Notes = slices.Concat(v.Imported.Titles, v.Imported.UnknownLines, v.differences(), result.Notes)
 	return result, v.proof, nil
 }
 

@@ -293,6 +293,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	all.MayAccuse = append(all.MayAccuse, phrase.Each(own.MayAccuse, named)...)
 	all.MayHide = append(all.MayHide, phrase.Each(own.MayHide, named)...)
 	all.UnknownLines = append(all.UnknownLines, phrase.Each(own.UnknownLines, named)...)
+	all.Titles = append(all.Titles, phrase.Each(own.Titles, named)...)
 	all.SkippedFirst = append(all.SkippedFirst, phrase.Each(own.SkippedFirst, named)...)
 	all.Resolution = max(all.Resolution, own.Resolution)
 	if all.CoarseTimes == "" && own.CoarseTimes != "" {

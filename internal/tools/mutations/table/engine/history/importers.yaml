@@ -504,3 +504,9 @@
   old: 'r.unknown = append(r.unknown, row.line)'
   new: ''
   test: TestRowsThatAreNoOperations
+
+- rule: Text above a header gets a warning.
+  file: table.go
+  old: 'r.rep.warnOfTitles(r.src)'
+  new: ''
+  test: TestLinesAboveAHeader
