@@ -126,6 +126,8 @@ type Header struct {
 	// LacksVersions says that conditions on versions were turned into conditions on values. That was shown to be right
 	// only for the operations of this history, so others cannot be merged with it.
 	LacksVersions bool
+	// UnitAssumed says that the times had no unit in the table that this history was converted from.
+	UnitAssumed bool
 	// Sessions says whether a timeout ends a session. It is SessionsByProcess, SessionsByClient, or "", which means the
 	// first, but leaves it open whether the store promises more.
 	Sessions string

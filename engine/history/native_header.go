@@ -41,6 +41,7 @@ var headerFields = []headerField{
 	textField("answers", func(h *Header) *string { return &h.Answers }),
 	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
 	flagField("lacks_versions", func(h *Header) *bool { return &h.LacksVersions }),
+	flagField("unit_assumed", func(h *Header) *bool { return &h.UnitAssumed }),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {

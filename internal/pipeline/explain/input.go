@@ -26,6 +26,7 @@ func Input(r *decide.Result, input *interpret.Input, o *settings.Options) {
 	warnOfUnusedAnswers(r, input, o)
 	noteOriginalChecker(r, input.Imported, o)
 	warnOfImport(r, input.Imported)
+	warnOfAssumedUnit(r, input, o)
 	noteAbortedReads(r, input.Imported)
 	warnOfRetries(r, input)
 	ReportSettings(r, o, &input.Claim)
@@ -59,12 +60,26 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 	r.Report.DropRemarks(func(n spec.Remark) bool { return remark.FileReading.Is(n) && slices.Contains(texts, n.Text) })
 }
 
+// warnOfAssumedUnit questions a verdict that depends on lengths of time, if convert has assumed their unit. The other
+// units can be tried only with the table itself.
+func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Options) {
+	if input.Raw.Header.UnitAssumed && o.MeasuresTime() {
+		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
+			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
+				"Pinyon assumed nanoseconds; convert the table again with unit= in --map"))
+	}
+}
+
 // LostInConversion returns the warnings that a check of the input may give, but a check of its operations, once they
 // have been written to another file, no longer could.
 func LostInConversion(input *interpret.Input) spec.Remarks {
 	doubts := input.RetryDoubts
 	doubts.Unlimited = "" // a joined request still shows that
 	warnings := append(ImportWarnings(input.Imported), warningsOfDoubts(doubts)...)
+	if bare := input.Imported.BareTime; bare.IsBesideUnits { // the unit then decides which operations overlap
+		warnings = append(warnings, remark.DefaultUnit.Warning("the unit of the times was assumed", fmt.Sprintf(
+			"the time %s on line %d has no unit, and counts as nanoseconds; add unit= to --map", bare.Text, bare.Line)))
+	}
 	if discarded := input.AnswerRemarks.Unchecked; len(discarded) > 0 {
 		warnings = append(warnings, reconsider.WarningOfUnchecked(discarded))
 	}

@@ -234,6 +234,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	all.Completions = cmp.Or(all.Completions, own.Completions)
 	all.LiteralKeys = all.LiteralKeys || own.LiteralKeys
 	all.LacksVersions = all.LacksVersions || own.LacksVersions
+	all.UnitAssumed = all.UnitAssumed || own.UnitAssumed
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))
 	for _, field := range []struct {

@@ -36,3 +36,10 @@
   new: 'false {'
   test: TestScripts/convert-warnings
   package: cmd
+
+- rule: A converted history records that the unit of its times was assumed.
+  file: read_file.go
+  old: 'UnitAssumed = true'
+  new: 'UnitAssumed = false'
+  test: TestScripts/convert-warnings
+  package: cmd
