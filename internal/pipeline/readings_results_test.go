@@ -202,6 +202,9 @@ func TestStalenessSaysWhichDesignItAssumed(t *testing.T) {
 			if level == "sequential" && o.Oracles != nil {
 				// That level passes under a design in which the versions run against real time, so they give no lags.
 				use = "The hints of 1 key were left out"
+				if strings.Contains(got, "1 stale read") {
+					t.Errorf("a fresh read counts as stale: %s", got)
+				}
 			}
 			if !strings.Contains(got, use) || !strings.Contains(got, "The hints fit if") {
 				t.Errorf("level %q: the design is not named: %s", level, got)

@@ -142,12 +142,12 @@ func (m *lagMeasurement) dropFalseHints() error {
 	return err
 }
 
-// verdictsOfKeys checks all keys at a bound. It returns nothing if several can only be checked together.
+// verdictsOfKeys checks all keys at a bound. Keys that can only be checked together share their verdict.
 func (m *lagMeasurement) verdictsOfKeys(bound history.Lag, o strategy.Options) (map[string]spec.Kind, error) {
 	o = m.optionsOfCheck(bound, o)
 	o.NoSplit = false
 	verdict, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(bound), o)
-	if err != nil || !verdict.Split && len(m.question.Keys()) > 1 {
+	if err != nil {
 		return nil, err
 	}
 	kinds := map[string]spec.Kind{}
@@ -155,7 +155,9 @@ func (m *lagMeasurement) verdictsOfKeys(bound history.Lag, o strategy.Options) (
 		kinds[p.Key] = p.Kind
 	}
 	if !verdict.Split {
-		kinds[m.question.Keys()[0].Name] = verdict.Kind
+		for _, key := range m.question.Keys() {
+			kinds[key.Name] = verdict.Kind
+		}
 	}
 	return kinds, nil
 }

@@ -1,7 +1,7 @@
 package process
 
 // This file has the messages between the harness and a supervisor. They are JSON, because merely importing encoding/gob
-// would add a tenth to the time that every command takes to start.
+// would slow the start of every command.
 
 import (
 	"encoding/json/jsontext"
