@@ -63,7 +63,11 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 // warnOfAssumedUnit questions a verdict that depends on lengths of time, if convert has assumed their unit. The other
 // units can be tried only with the table itself.
 func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Options) {
-	if input.Raw.Header.UnitAssumed && o.MeasuresTime() {
+	// The header may ask for a length of time too, with its level, model, oracle or limits.
+	h, settled := &input.Raw.Header, *o
+	settled.Definitions = r.Definitions
+	settled.Model = h.Model
+	if h.UnitAssumed && (o.MeasuresTime() || settled.MeasuresTime() || h.ClockError.All > 0 || h.PendingExpires > 0) {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
 			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
 				"Pinyon assumed nanoseconds; convert the table again with unit= in --map"))

@@ -86,7 +86,6 @@ func mergeLogs(
 		Defaults: first.report.Defaults,
 		Timed:    true,
 		Keyed:    first.report.Keyed,
-		BareTime: first.report.BareTime,
 		Dropped:  map[string]int{},
 	}
 	all.Header.TimeOrigin = first.raw.Header.TimeOrigin
@@ -290,6 +289,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	all.Processes += own.Processes
 	all.Notes += own.Notes
 	all.Skipped += own.Skipped
+	all.BareTime = cmp.Or(all.BareTime, own.BareTime)
 	all.Warnings = append(all.Warnings, phrase.Each(own.Warnings, named)...)
 	all.MayAccuse = append(all.MayAccuse, phrase.Each(own.MayAccuse, named)...)
 	all.MayHide = append(all.MayHide, phrase.Each(own.MayHide, named)...)
