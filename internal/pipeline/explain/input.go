@@ -67,7 +67,10 @@ func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Opt
 	h, settled := &input.Raw.Header, *o
 	settled.Definitions = r.Definitions
 	settled.Model = h.Model
-	if h.UnitAssumed && (o.MeasuresTime() || settled.MeasuresTime() || h.ClockError.All > 0 || h.PendingExpires > 0) {
+	if !h.UnitAssumed {
+		return
+	}
+	if o.MeasuresTime() || settled.MeasuresTime() || h.PendingExpires > 0 || r.Report.Subject.View.Clock().MaxSkew() > 0 {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
 			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
 				"Pinyon assumed nanoseconds; convert the table again with unit= in --map"))
