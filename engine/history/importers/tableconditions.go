@@ -31,6 +31,8 @@ type versionedValues struct {
 	areReadsFresh bool
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
+	// showsNewVersions says that some conditional write shows another version than the one that it expected.
+	showsNewVersions bool
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
 	startAtZero bool
 }
@@ -81,9 +83,18 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	}
 	stored := known.stored[ofValue]
 	d.noteCall(ofValue.key, stored, row, isWrite)
-	condition, _ := d.get(row, "if") // a write may show the version that it expects, and not the one that it made
-	if version.text == "" || orNull(value.v) == history.Null || isWrite && condition.text == version.text {
+	if version.text == "" || orNull(value.v) == history.Null {
 		return nil
+	}
+	// A write may show the version that it expects, and not the one that it made. Other rows must tell which.
+	if condition, _ := d.get(row, "if"); isWrite && condition.text != "" {
+		if condition.text == version.text {
+			if d.isAnswered(row) {
+				stored.kept = append(stored.kept, logtext.Unquote(version.text))
+			}
+			return nil
+		}
+		known.showsNewVersions = known.showsNewVersions || d.isAnswered(row) && condition.text != "-1"
 	}
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
 	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)

@@ -73,8 +73,13 @@ func (s *source) csvBlocks(t *csvTable, workers, size int, visit func(*tableRow)
 	})
 }
 
-// csvRow adds the next row to b, unless the row is blank or only a drawn rule such as "---". It returns io.EOF
-// after the last row.
+// isColumnName reports whether a cell is the name of its column. The header of a file may start with a byte order mark.
+func isColumnName(text, name string) bool {
+	return strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF")) == name
+}
+
+// csvRow adds the next row to b, unless the row is blank, a drawn rule such as "---", or the header once more, as where
+// files were joined. It returns io.EOF after the last row.
 func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 	record, err := t.r.Read()
 	switch {
@@ -82,7 +87,7 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 		return err
 	case err != nil:
 		return s.csvError(err, t.above)
-	case !slices.ContainsFunc(record, isData):
+	case !slices.ContainsFunc(record, isData), slices.EqualFunc(record, t.names, isColumnName):
 		return nil
 	}
 	if err := s.checkWidth(t, record); err != nil {

@@ -16,6 +16,8 @@ type storedValue struct {
 	writes   int      // those that may have stored it
 	shown    int      // those of them that show their version
 	versions []string // up to two of those that rows show with it
+	// kept has the version of each successful write that shows the very one which it expected.
+	kept []string
 	// firstWrite is the earliest call of a write, and firstRead the earliest return of a read, or history.Never.
 	firstWrite, firstRead int64
 	firstReadCall         int64 // history.Never if there is no read, and math.MinInt64 if a read has no time
@@ -49,7 +51,11 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 		isReadTooLate := v.areReadsFresh && isOverwritten && overwritten < s.firstReadCall
 		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
-	allGetOne := len(s.versions) == 1 && (s.shown == s.writes || v.areHashes)
+	shown := s.shown
+	if v.showsNewVersions && len(s.versions) == 1 {
+		shown += algo.Count(s.kept, func(version string) bool { return version == s.versions[0] })
+	}
+	allGetOne := len(s.versions) == 1 && (shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne
 }
 
@@ -61,6 +67,7 @@ func CheckVersions(reports []*Report) error {
 			if sum := sums[of]; sum != nil {
 				sum.writes += s.writes
 				sum.shown += s.shown
+				sum.kept = slices.Concat(sum.kept, s.kept)
 				sum.versions = algo.AppendNew(slices.Clip(sum.versions), s.versions...)
 				sum.firstWrite = min(sum.firstWrite, s.firstWrite)
 				sum.firstRead = min(sum.firstRead, s.firstRead)

@@ -155,6 +155,7 @@ func TestVersionsThatComeBack(t *testing.T) {
 	const (
 		start    = "op,k,v,tag,if,st,s,e\nput,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
 		initial  = "op,k,v,tag,if,st,s,e\nget,x,first,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
+		echoes   = "op,k,v,tag,if,st,s,e\nput,x,on,b2e,,ok,2,3\nput,x,on,b2e,b2e,ok,4,5\n"
 		back     = "put,x,off,a1f,b2e,ok,4,5\n"
 		timeout  = "put,x,off,,,timeout,6,\n"
 		expected = `cas x(["off","on"])`
@@ -164,9 +165,11 @@ func TestVersionsThatComeBack(t *testing.T) {
 	const one = "version=tag,if=if"
 	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,refused=412,invoke=s,return=e", []tableCase{
 		{"every write shows it", one, start + back, expected},
-		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", advice},
-		{"the same, and the user's word", one + ",versions=hashes", start + "put,x,on,b2e,b2e,ok,4,5\n",
-			`cas x(["on","on"])`},
+		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", `cas x(["on","on"])`},
+		{"a write that timed out repeats its condition", one, start + "put,x,on,b2e,b2e,timeout,4,\n", advice},
+		{"a write of another value repeats it", one, start + "put,x,off,b2e,b2e,ok,4,5\n", advice},
+		{"all writes repeat their conditions", one, echoes, advice},
+		{"the same, and the user's word", one + ",versions=hashes", echoes, `cas x(["on","on"])`},
 		{"a write that was repeated", one, start + "put,y,z,c3,,ok,4,4\nput,y,z,c3,,ok,5,5\n" + timeout, advice},
 		{"the initial value under a new version", one, initial + "put,x,first,c3d,b2e,ok,4,5\n", "which write made"},
 		{"the initial value after a timeout", one, initial + "put,x,first,,,timeout,6,\n", advice},
@@ -208,4 +211,13 @@ func TestOneLineOfLogfmtDoesNotOutvoteATable(t *testing.T) {
 	if sample, err := ReadSample("-", Options{Stdin: strings.NewReader(text)}); err != nil || sample.Total != 2 {
 		t.Errorf("got %+v and %v", sample, err)
 	}
+}
+
+func TestJoinedFilesRepeatTheirHeader(t *testing.T) {
+	const header = "op,k,v,s,e\n"
+	checkTableCases(t, "f=op,key=k,in=v,out=v,invoke=s,return=e", []tableCase{
+		{"as it is", "nil=", header + "put,x,1,0,1\n" + header + "get,x,1,2,3\n", "get x"},
+		{"with a byte order mark", "nil=", header + "put,x,1,0,1\n\uFEFF" + header + "get,x,1,2,3\n", "get x"},
+		{"in another order", "nil=", header + "put,x,1,0,1\nop,v,k,s,e\nget,1,x,2,3\n", "is not a time"},
+	})
 }
