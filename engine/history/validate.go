@@ -218,11 +218,20 @@ func (h *recording) sessions() error {
 				h.processName(h.process.code[b]), h.at(call), h.Where(a), h.inFile("; if the client is asynchronous, use --async", ""))
 		case ret > call:
 			return h.Errorf(b, "process %s invokes this operation at %s, while its %s is in flight until %s; "+
-				"if the client is asynchronous, %s%s", h.processName(h.process.code[b]), h.at(call), h.Where(a),
-				h.at(ret), h.inFile("use --async", "give each concurrent call its own process"), h.stepAdvice(ret-call))
+				"if the client is asynchronous, %s%s%s", h.processName(h.process.code[b]), h.at(call), h.Where(a),
+				h.at(ret), h.inFile("use --async", "give each concurrent call its own process"), h.stepAdvice(ret-call),
+				h.joinAdvice())
 		}
 	}
 	return nil
+}
+
+// joinAdvice is for a table in which the calls of one process overlap.
+func (a *About) joinAdvice() string {
+	if a.Format != "table" {
+		return ""
+	}
+	return "; if several clients have this name, join the columns that tell them apart, as in process=host+thread"
 }
 
 // inFile chooses between advice for a file, where flags apply, and for a history built in Go.

@@ -37,6 +37,9 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 		return completeMapping(ctx, path, o, cause)
 	case !isMalformed, mappingErr != nil, cmp.Or(o.Parse.Format, "table") != "table":
 		return cause
+	// With only in= and out=, the rows were read as whole transactions. If the first is none, the mapping is just partial.
+	case mapping.HasColumns() && !mapping.HasOperation() && malformed.Line <= 2:
+		return completeMapping(ctx, path, o, cause)
 	case mapping.HasColumns():
 		return withRestOfMapping(ctx, path, o, cause)
 	}

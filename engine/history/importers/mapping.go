@@ -374,6 +374,9 @@ func (m *Mapping) HasColumns() bool { return len(m.columns) > 0 }
 // HasValues reports whether the mapping has columns for both inputs and outputs.
 func (m *Mapping) HasValues() bool { return m.columns["in"] != nil && m.columns["out"] != nil }
 
+// HasOperation reports whether the mapping names a column for the operation. Without one, each row is a transaction.
+func (m *Mapping) HasOperation() bool { return m.columns["f"] != nil }
+
 // word tells for which of the names a cell stands, "" for none. The mapping's own
 // words outrank the program's, and those in the very case of the cell all others.
 func (m *Mapping) word(cell string, names ...string) string {

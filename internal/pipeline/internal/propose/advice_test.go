@@ -251,7 +251,12 @@ func TestWhatMessagesSay(t *testing.T) {
 	for _, c := range []struct{ name, log, answers, want, unwanted string }{
 		{"the fields of steps are columns", steps, "", "steps.key, steps.rev.", "pinyon check"},
 		{"reads keep their results", steps, "--level=read-committed in.write=steps.rev", "out.read=steps.rev",
-			"pinyon check"},
+			"missing"},
+		{"only the values are given", zero, "in=value out=value", "pinyon check", "cannot propose"},
+		{"clients without a known name", "rig,slot,op,value,start,end\n1,1,put,7,1,2\n", "--level=sequential",
+			"join two columns", "pinyon check"},
+		{"calls that overlap", "rig,thread,op,value,start,end\na,1,put,7,1,4\nb,1,get,7,2,3\n",
+			"--model=kv f=op process=thread in=value out=value invoke=start return=end", "process=host+thread", "pinyon check"},
 		{"a read of 0 is a value", zero, "", "pinyon check", "missing"},
 		{"also beside deletes", zero + "1,delete,,5,6\n", "", "pinyon check", ",missing"},
 		{"a unit that decides", late, "--max-staleness=1s", "unit of start? Either unit=ms", "pinyon check"},
@@ -401,7 +406,7 @@ func TestAValueThatNeverChangesIsNotOffered(t *testing.T) {
 	for _, c := range []struct{ name, answers, want string }{
 		{"payload", "", "payload never changes within a key"},
 		{"payload", "unused=seq", "payload never changes within a key"},
-		{"trial", "in.put=seq", "Either out.get=seq"},
+		{"trial", "in.put=seq", "unused=trial"},
 		{"trial", "in.put=seq out.get=seq", "unused=trial"},
 	} {
 		message := exampleOf(t, strings.Replace(log, "NAME", c.name, 1)).ask(t, strings.Fields(c.answers))
@@ -454,6 +459,8 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 	const (
 		trials = "trial,client,op,key,version,start_ms,end_ms\n1,w,put,k,101,0,5\n1,r,get,k,101,10,15\n" +
 			"2,w,put,k,102,20,25\n2,r,get,k,101,30,35\n"
+		ownKeys = "trial,client,op,key,version,start_ms,end_ms\n1,w,put,a,1,0,5\n1,r,get,a,,10,15\n" +
+			"2,w,put,b,1,20,25\n2,r,get,b,,30,35\n"
 		places = ",worker,op,key,value,start_ms,end_ms\nh1,1,put,x,a,0,5\nh1,1,put,x,b,10,15\nh2,1,get,x,a,30,35\n"
 		gtids  = "client,op,key,value,gtid,start_ms,end_ms\nw,put,x,a,0-1-9,0,5\nw,put,x,b,0-1-10,6,7\nr,get,x,b,0-1-10,8,9\n"
 		hashes = "client,op,key,body,etag,if_match,status,start_ms,end_ms\na,put,k,A,7fc5,,200,0,5\n" +
@@ -461,6 +468,10 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 	)
 	for _, c := range []struct{ log, flag, want string }{
 		{trials, "", "Which column has the value of put? Either in.put=version in --map, or in.put=trial"},
+		{trials, "hint.version=version", "Either in.put=trial in --map (with which no read is stale), or in.put=version"},
+		{strings.Replace(trials, "version", "index", 1), "unused=index", "or in.put=index"},
+		{ownKeys, "hint.version=version", "no column seems to hold the value"},
+		{"hostname" + places, "--level=sequential", "yes (process=hostname+worker in --map)"},
 		{"region" + places, "--level=sequential", "yes (process=region+worker in --map)"},
 		{"rack" + places, "--level=sequential", "process=worker+rack"},
 		{gtids, "", "hint.gtid=gtid"},

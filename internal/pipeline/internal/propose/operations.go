@@ -39,10 +39,13 @@ func (t *table) skipOtherRows() error {
 	}
 	names := slices.Concat(t.stated.columns("f"), t.stated.columns("statement"))
 	if names == nil {
-		names = algo.Filter(t.freeInAll(), func(c string) bool {
-			filled := &table{rows: filling(t.rows, c)}
-			return (named(c, operationWords) && !namesRequest(c) || filled.namesOperations(c)) && !isResult(c)
-		})
+		columns := algo.Filter(t.freeInAll(), not(isResult))
+		hasNames := func(c string) bool { return (&table{rows: filling(t.rows, c)}).namesOperations(c) }
+		names = algo.Filter(columns, func(c string) bool { return named(c, operationWords) && !namesRequest(c) })
+		// Otherwise a message such as "start" or "flush" would count as an operation.
+		if !slices.ContainsFunc(names, hasNames) {
+			names = algo.AppendNew(names, algo.Filter(columns, hasNames)...)
+		}
 	}
 	// A return need not name its operation, but has a type like that of its call.
 	withName := rowsWith(names)

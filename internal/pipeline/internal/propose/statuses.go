@@ -49,7 +49,9 @@ func (t *table) askForResult(op *operation) error {
 		return nil
 	}
 	successes := algo.Filter(op.rows, func(r *row) bool { return r.returned && r.signal <= yes })
-	candidates := algo.Filter(t.free(op), func(column string) bool { return len(filling(successes, column)) > 0 })
+	candidates := algo.Filter(t.free(op), func(column string) bool {
+		return len(filling(successes, column)) > 0 && !t.labelsTrials(column)
+	})
 	if len(candidates) == 0 {
 		return nil
 	}

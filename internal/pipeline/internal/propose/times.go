@@ -295,7 +295,7 @@ func (t *table) findProcess() error {
 	// Producers and consumers may be named in different columns, but one that all rows fill is likelier.
 	for _, op := range t.checked() {
 		candidates := algo.Filter(t.free(op), func(c string) bool {
-			return named(c, words+" "+placeWords) && op.sends(c) && !under(c, "version timeout group request count ms key")
+			return (named(c, words) || t.mayNameClient(c)) && op.sends(c) && !under(c, "version timeout group request count ms key")
 		})
 		isClient := func(c string) bool {
 			second := t.overlapIn([]string{c}, t.resolution)
@@ -320,18 +320,27 @@ func (t *table) findProcess() error {
 	case overlapping != "" && (t.timesAreGuessed || t.family == locks || t.family == transactions):
 		return fmt.Errorf("%w: %s. Name the client with %s", errImpossible, overlapping, inMap("process", "COLUMN"))
 	case t.family == locks, t.family == streams, t.wantsWeakerLevel(), t.isUntimed && !t.given.InOrder:
-		return lacks("process", "the name of the client")
+		return fmt.Errorf("%w. If each machine numbers its own clients, join two columns with a +",
+			lacks("process", "the name of the client"))
 	}
 	remark(&t.out.Notes, "No column names a client that makes one call at a time, so each row is a client of its own.")
 	return nil
 }
 
-// placeWords name no client by themselves, but each such place may number its own clients.
-const placeWords = "machine region zone az dc datacenter"
+const (
+	// placeWords name no client by themselves, but each such place may number its own clients.
+	placeWords = "machine region zone az dc datacenter"
+	// machineWords may name the machine of a client, or else the server that it called.
+	machineWords = nodeWords + " ip addr address container vm"
+	// threadWords name what is unique only within one machine.
+	threadWords = "thread tid goroutine pid vu worker"
+)
 
 // mayNameClient reports whether a column may be a part of the name of each client, as a host or a thread is.
 func (t *table) mayNameClient(column string) bool {
-	return named(column, processWords+" "+placeWords) && !named(column, "node "+scopeWords) && isFull(t.rows, column)
+	isOfClient := named(column, processWords+" "+placeWords) && !named(column, "node "+scopeWords)
+	mayRunThreads := named(column, machineWords) && anyNamed(t.sample.Columns, threadWords)
+	return (isOfClient || mayRunThreads) && isFull(t.rows, column)
 }
 
 // wholeClient returns those of the candidates that together name the client, or nil. main is one that could name it

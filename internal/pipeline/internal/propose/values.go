@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Words in the names of columns, with the likeliest first.
@@ -129,16 +130,68 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 			isSuggested, func(c string) bool { return !t.isZeroField(op, c) }, not(isStatus), isShared, isOnItsSide,
 		},
 	})
-	if column == "" || t.stated.has(name) || named(column, words) || isSuggested(column) {
+	if t.stated.has(name) || column != "" && (named(column, words) || isSuggested(column)) {
 		return column
 	}
-	// Only its texts speak for this column, and the number of a trial has such texts too. The value may then be what
-	// otherwise stands beside one, such as a version.
-	rivals := algo.Filter(t.free(op), func(c string) bool {
-		return c != column && named(c, versionWords+" "+positionWords) && !named(c, timeWords) && fits(c) &&
-			!t.hidesWrites(op, c)
+	// Only its texts speak for this column, and the number of a trial has such texts too.
+	if input := t.commonInput(); role == "out" && slices.Contains(t.free(op), input) && fits(input) {
+		return input
+	}
+	if column == "" || role == "out" && t.labelsTrials(column) {
+		return ""
+	}
+	// The value may then be what otherwise stands beside one, such as a version. That holds even if the user has called
+	// it a hint or unused, since that is how one would describe a version.
+	isVersion := func(c string) bool { return named(c, versionWords+" "+positionWords) && !named(c, timeWords) }
+	isRival := func(c string) bool { return c != column && fits(c) && !t.hidesWrites(op, c) }
+	columns := append(algo.Filter(algo.Filter(t.free(op), isVersion), isRival), column)
+	if role == "in" && t.mirrorsWrites(column) {
+		columns = append(columns, algo.Filter(t.setAside(op), isRival)...)
+	}
+	answers := phrase.Each(columns, func(c string) string {
+		if t.mirrorsWrites(c) {
+			return inMap(name, c) + " (with which no read is stale)"
+		}
+		return inMap(name, c)
 	})
-	return t.chooseValue(fmt.Sprintf("Which column has the value of %s?", op.name), name, append(rivals, column)...)
+	return columns[t.choose(fmt.Sprintf("Which column has the value of %s?", op.name), answers...)]
+}
+
+// commonInput returns the column from which all writes take their value, or "".
+func (t *table) commonInput() string {
+	inputs := slices.Compact(algo.Map(t.having(storingVerbs), func(op *operation) string { return op.column("in") }))
+	if len(inputs) != 1 {
+		return ""
+	}
+	return inputs[0]
+}
+
+// setAside returns the columns of an operation that the user has called hints, or unused.
+func (t *table) setAside(op *operation) []string {
+	return algo.Filter(columnsOf(op.rows), func(c string) bool {
+		return slices.ContainsFunc(t.stated.only("hint", "unused"), func(p statedPart) bool {
+			return slices.Contains(t.stated.words(p.name), c)
+		})
+	})
+}
+
+// mirrorsWrites reports whether all reads and writes fill a column, and each read has the text of the last write of its
+// key that began before it. That is so for the values of a correct store, but for the number of a trial in any store.
+func (t *table) mirrorsWrites(column string) bool {
+	rows := t.rowsOf(storingVerbs + " " + readingVerbs)
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
+	latest := map[string]string{}
+	return isFull(rows, column) && algo.All(rows, func(r *row) bool {
+		if r.op.is(storingVerbs) {
+			latest[r.key()] = r.text(column)
+		}
+		return cmp.Or(latest[r.key()], r.text(column)) == r.text(column)
+	})
+}
+
+// labelsTrials reports whether a column goes with each write and its reads, although it is not what they wrote.
+func (t *table) labelsTrials(column string) bool {
+	return t.commonInput() != "" && column != t.commonInput() && t.mirrorsWrites(column)
 }
 
 func (r *row) key() string { return r.in("key") }
@@ -156,8 +209,9 @@ func (t *table) hidesWrites(op *operation, column string) bool {
 	isFixed := func(c string) bool {
 		return isFull(t.rows, c) && isFixedByKey(t.rows, func(r *row) string { return r.text(c) })
 	}
-	return t.lacksChange(column) || isFixed(column) &&
-		(len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) || slices.ContainsFunc(t.free(op), not(isFixed)))
+	hasRival := slices.ContainsFunc(slices.Concat(t.free(op), t.setAside(op)), not(isFixed))
+	return t.lacksChange(column) ||
+		isFixed(column) && (len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) || hasRival)
 }
 
 // lacksChange reports whether two consecutive writes of a key have the same text in a column, while another column
