@@ -23,9 +23,6 @@ type About struct {
 	Untimed   bool   // times are positions of events: no level with a bound in time applies
 	Format    string // the format it was read from; "" or "native"
 
-	// SplitAtTimeouts says that some process of the file went on after a pending operation, and was given a new name.
-	SplitAtTimeouts bool
-
 	outOfSession *processList // see KeepOutOfSession
 }
 

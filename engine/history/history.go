@@ -116,8 +116,8 @@ type Header struct {
 	PendingExpires int64
 	// InitialUnknown: the objects existed before the recording, in any state.
 	InitialUnknown bool
-	// NilReadAssumed: NilRead is only the default of a format, and does not apply to
-	// set-full and set-final, which take null for the empty set.
+	// NilReadAssumed: NilRead is only the default of a format. A check also tries the other rule, and
+	// set-full and set-final take null for the empty set.
 	NilReadAssumed bool
 	// Answers states what the results of operations mean, as the flag --answer does.
 	Answers string
@@ -126,8 +126,17 @@ type Header struct {
 	// LacksVersions says that conditions on versions were turned into conditions on values. That was shown to be right
 	// only for the operations of this history, so others cannot be merged with it.
 	LacksVersions bool
+	// ConvertedFrom is the format of the original recording. Its conventions still apply, as that a table has no types.
+	ConvertedFrom string
 	// UnitAssumed says that the times had no unit in the table that this history was converted from.
 	UnitAssumed bool
+	// Untimed is how a file keeps About.Untimed.
+	Untimed bool
+	// OrderAssumed says that nobody has chosen between the order of the original's lines and its times, which differ.
+	// See RestoreTimes.
+	OrderAssumed bool
+	// SplitAtTimeouts says that some process of the original went on after a pending operation, and was given a new name.
+	SplitAtTimeouts bool
 	// Sessions says whether a timeout ends a session. It is SessionsByProcess, SessionsByClient, or "", which means the
 	// first, but leaves it open whether the store promises more.
 	Sessions string

@@ -41,7 +41,11 @@ var headerFields = []headerField{
 	textField("answers", func(h *Header) *string { return &h.Answers }),
 	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
 	flagField("lacks_versions", func(h *Header) *bool { return &h.LacksVersions }),
+	textField("converted_from", func(h *Header) *string { return &h.ConvertedFrom }),
 	flagField("unit_assumed", func(h *Header) *bool { return &h.UnitAssumed }),
+	flagField("untimed", func(h *Header) *bool { return &h.Untimed }),
+	flagField("order_assumed", func(h *Header) *bool { return &h.OrderAssumed }),
+	flagField("split_at_timeouts", func(h *Header) *bool { return &h.SplitAtTimeouts }),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {

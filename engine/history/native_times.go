@@ -29,6 +29,59 @@ func NativeTimes(h *Raw) bool {
 	return slices.Equal(lines.blocks(), times.blocks())
 }
 
+// RestoreTimes undoes what WriteNative does where NativeTimes is false. h must have been read from such a file. Its
+// positions become the order of lines again, and its hints the times. The result has the line of each event whose time
+// is before that of the event above it.
+func RestoreTimes(h *Raw) (inversions []int32, err error) {
+	timeAt := map[int64]int64{} // by position
+	for i := range h.Len() {
+		op := h.Op(i)
+		restore := func(t *int64, name string) int32 {
+			at := slices.IndexFunc(op.Hints, func(hint Hint) bool { return hint.Name == name })
+			position, isTime := *t, false
+			if at >= 0 {
+				*t, isTime = op.Hints[at].Value.Int64()
+				op.Hints = slices.Delete(slices.Clone(op.Hints), at, at+1)
+			}
+			if _, isTaken := timeAt[position]; !isTime || isTaken || position < 0 || position > math.MaxInt32 {
+				err = cmp.Or(err, h.Errorf(i, `"order_assumed" in the header needs the positions and the hint %s that `+
+					"pinyon convert wrote; if you have edited the file, remove that field", name))
+			}
+			timeAt[position] = *t
+			return int32(position)
+		}
+		h.Origins[i].Seq = restore(&op.Invoke, "invoke_time")
+		h.Origins[i].DoneSeq = -1
+		if op.Outcome != Info {
+			h.Origins[i].DoneSeq = restore(&op.Return, "return_time")
+		}
+		h.Set(i, &op)
+	}
+	latest := int64(0)
+	for k, e := range (nativeClock{h, true}).events() {
+		if k > 0 && timeAt[e.at] < latest {
+			inversions = append(inversions, h.Origins[e.op].Line)
+		}
+		latest = timeAt[e.at]
+	}
+	timeOfNote := func(position int64) int64 {
+		if t, isEvent := timeAt[position]; isEvent {
+			return t
+		}
+		return latest // the note came after the last event
+	}
+	for i := range h.Notes {
+		note := &h.Notes[i]
+		note.From = timeOfNote(note.From)
+		if note.To != Never {
+			note.To = max(note.From, timeOfNote(note.To))
+		}
+	}
+	h.Header.Untimed = false
+	h.Header.OrderAssumed = false
+	return inversions, err
+}
+
 func beyond(t int64) bool { return t > MaxTime || t < -MaxTime }
 
 // nativeClock gives the times that are written: positions of events where

@@ -69,6 +69,8 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 		}
 		nw.header.Ties, nw.header.HasTies, nw.header.ClockError = TiesConcurrent, false, ClockError{}
 	}
+	nw.header.Untimed = h.Header.Untimed || h.Untimed || nw.clock.lines
+	nw.header.OrderAssumed = h.Header.OrderAssumed && nw.clock.lines
 	if h.Header.PendingExpires > 0 && (nw.clock.lines || h.Untimed) && slices.Contains(h.outcome, Info) {
 		const msg = "the native format would have event positions in place of this history's times, " +
 			"so it cannot keep the limit on pending operations; remove it with --pending-expires 0"

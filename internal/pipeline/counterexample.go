@@ -39,6 +39,9 @@ func WriteCounterexample(ctx context.Context, in *report.Input, d definitions.Se
 		return 0, err
 	}
 	header := in.Raw.Header
+	if in.Raw.Format != "native" {
+		header.ConvertedFrom = in.Raw.Format
+	}
 	header.Source = output.Counterexample.Mark(header.Source)
 	if err := d.Save(filepath.Dir(path), &header); err != nil {
 		return 0, err

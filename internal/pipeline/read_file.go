@@ -38,10 +38,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 			"%s: a check of this file may warn as follows, but one of the converted history could not:\n  %w",
 			o.Title(path), question))
 	}
-	input.KeepDuplicateStatements()
-	if input.Imported.BareTime.Text != "" {
-		input.Raw.Header.UnitAssumed = true
-	}
+	input.RecordAssumptions(&o)
 	// Reject a header that names an unknown model, or a model file in another directory. The header may list
 	// several models, for different keys, and EachModel visits each.
 	_, err = definitions.EachModel(input.Raw.Header.Model, func(r definitions.ModelRule) (e models.Entry, err error) {

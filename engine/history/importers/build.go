@@ -377,7 +377,7 @@ func (b *builder) name(ev *event, c *client) error {
 		c.lives++
 		name = b.fresh(ev.process.Label(), c.lives)
 		b.rep.Renamed = append(b.rep.Renamed, name.Label())
-		b.h.SplitAtTimeouts = true
+		b.h.Header.SplitAtTimeouts = true
 		if err := b.h.SetClient(len(b.h.Processes), b.h.ClientOf(int(c.process))); err != nil {
 			return err
 		}

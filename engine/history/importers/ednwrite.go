@@ -123,7 +123,7 @@ func (e *ednWriter) header() error {
 		head.Ties, head.HasTies, head.ClockError = history.TiesConcurrent, false, history.ClockError{} // lines have neither
 	}
 	e.w.WriteString(headerMark + clock)
-	return history.WriteNative(e.w, &history.Raw{About: history.About{Header: head}})
+	return history.WriteNative(e.w, &history.Raw{About: history.About{Header: head, Untimed: e.h.Untimed}})
 }
 
 // nameProcesses gives every process a number or, where it had one, a keyword.

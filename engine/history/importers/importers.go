@@ -86,7 +86,7 @@ func describe(name, doc string, read reader) FormatInfo {
 // Formats lists what Load reads.
 func Formats() []FormatInfo {
 	return []FormatInfo{
-		describe("native", "Pinyon's own JSON Lines", byTimes(readNative)),
+		describe("native", "Pinyon's own JSON Lines", readNative),
 		describe("jepsen-edn", "Jepsen's history.edn: one EDN map per line", readEDN),
 		describe("knossos", "one EDN vector or list of maps, or [process type f value] tuples", readEDN),
 		describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns", readLog),
@@ -217,10 +217,11 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	history.Rebase(h)
 	if jepsenValues[name] && !src.exact { // an exact file has its own header
 		h.Header.Completions = "jepsen"
-		if !o.TakesKeyField {
-			warnOfKeyField(h, r)
-		}
 	}
+	if h.Header.Completions != "" && !o.TakesKeyField {
+		warnOfKeyField(h, r)
+	}
+	r.Timed = r.Timed && !h.Header.Untimed
 	r.count(h)
 	o.Transcript.add(src, &o)
 	return h, r, nil
@@ -249,7 +250,21 @@ func blank(text string) bool { return strings.TrimSpace(text) == "" }
 func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	file := src.whole()
 	rep.Timed = true
-	return history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
+	h, err := history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
+	if err != nil {
+		return nil, err
+	}
+	if !h.Header.OrderAssumed {
+		return h, refuseLineOrder(src, rep)
+	}
+	if o.Order == "" {
+		rep.Order = history.ByLine
+	}
+	inversions, err := history.RestoreTimes(h)
+	if rep.Inversions = len(inversions); rep.Inversions > 0 {
+		rep.FirstInversion = inversions[0]
+	}
+	return h, err
 }
 
 // byTimes is the reader of a format whose lines cannot be taken for the clock.

@@ -6,6 +6,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -23,11 +24,15 @@ func warnOfUnusedAnswers(r *decide.Result, input *interpret.Input, o *settings.O
 	all, _ := guessed.ParseAnswers(input.Answers) // both have been validated
 	ofFlag, _ := guessed.ParseAnswers(o.Answers)
 	s := r.Report.Subject
+	// Before headers had converted_from, convert stored a stated success and refusal as true=value and false=value, in
+	// sorted order, and always with fail_cas.
+	isOldConversion := input.Claim.ConvertedFrom == "" && input.Claim.FailCas != ""
 	for _, statement := range all {
-		// convert turns a stated success and refusal into true=value and false=value, which then ask for nothing more.
-		mayBeDerived := statement.Result == "true" && !slices.Contains(ofFlag, statement) &&
-			all.About(statement.Operation).For(history.False) != nil
-		if mayBeDerived || !claimsInformation(statement) {
+		refusal := guessed.Statement{Operation: statement.Operation, Result: "false", Meaning: guessed.Value}
+		_, afterRefusal, _ := strings.Cut(input.Claim.Answers, refusal.String())
+		isDerived := isOldConversion && statement.Result == "true" && !slices.Contains(ofFlag, statement) &&
+			strings.Contains(afterRefusal, statement.String())
+		if isDerived || !claimsInformation(statement) {
 			continue
 		}
 		if x := firstUnchecked(s, input.Raw, statement); x >= 0 {

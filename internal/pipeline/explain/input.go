@@ -60,17 +60,21 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 	r.Report.DropRemarks(func(n spec.Remark) bool { return remark.FileReading.Is(n) && slices.Contains(texts, n.Text) })
 }
 
-// warnOfAssumedUnit questions a verdict that depends on lengths of time, if convert has assumed their unit. The other
-// units can be tried only with the table itself.
+// warnOfAssumedUnit questions a verdict that depends on lengths of time, if the file's header says that their unit was
+// assumed. The other units can be tried only with the table itself.
 func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Options) {
-	// The header may ask for a length of time too, with its level, model, oracle or limits.
-	h, settled := &input.Raw.Header, *o
-	settled.Definitions = r.Definitions
-	settled.Model = h.Model
-	if !h.UnitAssumed {
+	if !input.Claim.UnitAssumed {
 		return
 	}
-	if o.MeasuresTime() || settled.MeasuresTime() || h.PendingExpires > 0 || r.Report.Subject.View.Clock().MaxSkew() > 0 {
+	// The header may ask for a length of time too, with its level, model, oracle or limits.
+	h := &input.Raw.Header
+	settled := *o
+	settled.Definitions = r.Definitions
+	settled.Model = h.Model
+	hasLimit := o.MeasuresTime() || settled.MeasuresTime() || h.PendingExpires > 0 ||
+		r.Report.Subject.View.Clock().MaxSkew() > 0
+	// Nanoseconds are the smallest unit, so what exceeds a limit does so in any other. But a lease may also end too soon.
+	if o.MeasuresExactTime() || settled.MeasuresExactTime() || hasLimit && r.Report.Verdict.Kind != spec.Violation {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
 			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
 				"Pinyon assumed nanoseconds; convert the table again with unit= in --map"))

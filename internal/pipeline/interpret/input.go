@@ -18,6 +18,7 @@ import (
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/pipeline/read"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/reading"
 )
 
 // Input is a valid history with the reading rules applied.
@@ -89,6 +90,22 @@ func (input *Input) Notices() []string {
 		list = append(list, "not used in the check: "+SomeCounts(dropped))
 	}
 	return list
+}
+
+// RecordAssumptions completes the header of a history that is to be converted. It then tells what Pinyon assumed from
+// what somebody stated, so that a check of the new file doubts all that a check of the original would.
+func (input *Input) RecordAssumptions(o *settings.Options) {
+	header := &input.Raw.Header
+	header.ConvertedFrom = input.Raw.Format
+	header.NilReadAssumed = !input.StatesNilRead(o)
+	header.OrderAssumed = o.Parse.Order == ""
+	answers, _ := reading.ParseAnswers(input.Answers) // applyAnswers has reported any mistake
+	header.Answers = answers.ForConversion()
+}
+
+// StatesNilRead reports whether the user or the file has said what a read of null means.
+func (input *Input) StatesNilRead(o *settings.Options) bool {
+	return o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed
 }
 
 // copyOperations lets an edit change the operations of the input.

@@ -10,7 +10,6 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/pipeline/settings"
-	"pinyon/internal/reading"
 )
 
 // joinRetries replaces the history with one in which the attempts of each request are one operation.
@@ -41,13 +40,6 @@ func (input *Input) joinRetries(o *settings.Options) error {
 		dropRequests(input.Raw)
 	}
 	return nil
-}
-
-// KeepDuplicateStatements makes the header of a history that is to be written say which results mean "duplicate". A
-// model must not see those statements, because it takes any stated result to need no guess.
-func (input *Input) KeepDuplicateStatements() {
-	answers, _ := reading.ParseAnswers(input.Answers) // applyAnswers has reported any mistake
-	input.Raw.Header.Answers = answers.RemainingForMerge()
 }
 
 // dropRequests removes the request ids from h, where they would count as a hint that no oracle reads.

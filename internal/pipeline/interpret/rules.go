@@ -30,6 +30,9 @@ import (
 // Prepare chooses the reading rules of h, applies them to h in place, and validates it.
 func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*Input, error) {
 	input := &Input{Raw: h, Imported: imported, Claim: h.Header}
+	h.Format = cmp.Or(h.Header.ConvertedFrom, h.Format)
+	h.Untimed = h.Untimed || h.Header.Untimed
+	h.Header.UnitAssumed = h.Header.UnitAssumed || imported.BareTime.Text != "" // for a file that is written from h
 	input.Rules = ChooseReadingRules(o, &h.About, imported.Defaults)
 	input.allowForResolution(o)
 	if h.Header.Sessions == history.SessionsByClient { // a new process then stays in its session, as the user has asked

@@ -172,7 +172,7 @@ func openGuesses(r *decide.Result, input *interpret.Input, o *settings.Options) 
 	isStated := map[guessed.Flag]bool{
 		// SQL's grammar defines what row counts mean.
 		guessed.Answer:  AnswersAreDefined(input.Raw, o) || input.Imported.RowCounts,
-		guessed.NilRead: o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed,
+		guessed.NilRead: input.StatesNilRead(o),
 		guessed.Model:   r.Definitions.Model.Rules != nil, // one name cannot stand for a mix of models
 	}
 	return slices.DeleteFunc(guesses, func(g guessed.Guess) bool {

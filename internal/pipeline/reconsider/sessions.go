@@ -41,7 +41,7 @@ func sessionsByClient(_ context.Context, a answer) []change {
 }
 
 // hasSplitProcesses reports whether the user recorded one process where Pinyon has made several.
-func (a answer) hasSplitProcesses() bool { return a.Input != nil && a.Input.Raw.SplitAtTimeouts }
+func (a answer) hasSplitProcesses() bool { return a.Input != nil && a.Input.Raw.Header.SplitAtTimeouts }
 
 // TrySessionsAtAllLevels adds a notice if a level that holds in the ladder of c would fail with --sessions client.
 func TrySessionsAtAllLevels(ctx context.Context, c *decide.Check) {

@@ -39,8 +39,15 @@ func (o *Options) MeasuresTime() bool {
 	bound, _ := d.Level.StalenessBound()
 	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
 		hasDuration(d.Level.Name) || slices.ContainsFunc(levelsOfClasses(d.Level.Text()), hasDuration) ||
-		hasDuration(o.Model) ||
-		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+		o.MeasuresExactTime()
+}
+
+// MeasuresExactTime reports whether the model or an oracle has a length of time. Unlike a limit, such as a bound on
+// staleness, that can make a history fail because it is too short as well as because it is too long.
+func (o *Options) MeasuresExactTime() bool {
+	hasDuration := durationParameter().MatchString
+	isTimed := func(oracle order.Oracle) bool { return hasDuration(oracle.Name) }
+	return !o.Verifying && (hasDuration(o.Model) || slices.ContainsFunc(o.Definitions.Oracles, isTimed))
 }
 
 // levelsOfClasses returns the level of each class. text is a level file that has been loaded, or is empty.

@@ -134,7 +134,8 @@ var takenByAll = []string{
 	"Header.Model", "Header.Initial",
 	// Pinyon writes these to keep the defaults of a format.
 	"Header.Ties", "Header.HasTies", "Header.Completions", "Header.NilReadAssumed", "Header.LiteralKeys",
-	"Header.LacksVersions", "Header.UnitAssumed",
+	"Header.LacksVersions", "Header.ConvertedFrom", "Header.UnitAssumed", "Header.Untimed", "Header.OrderAssumed",
+	"Header.SplitAtTimeouts",
 	// These only describe the recording.
 	"Header.Nodes", "Header.Seed", "Header.Source", "Header.Started", "Header.TimeOrigin",
 }

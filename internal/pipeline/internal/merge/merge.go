@@ -212,7 +212,6 @@ func mergeField[T comparable](all *T, own T) bool {
 
 // addHeader merges the header of l into that of the merged history.
 func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error {
-	to.SplitAtTimeouts = to.SplitAtTimeouts || l.raw.SplitAtTimeouts
 	all := &to.Header
 	own := &l.raw.Header
 	if all.Model == "" && own.Model != "" {
@@ -233,6 +232,10 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	all.Completions = cmp.Or(all.Completions, own.Completions)
 	all.LiteralKeys = all.LiteralKeys || own.LiteralKeys
 	all.LacksVersions = all.LacksVersions || own.LacksVersions
+	all.SplitAtTimeouts = all.SplitAtTimeouts || own.SplitAtTimeouts
+	if !mergeField(&all.ConvertedFrom, own.ConvertedFrom) {
+		all.ConvertedFrom = l.raw.Format // the conventions of one original do not fit the other
+	}
 	all.UnitAssumed = all.UnitAssumed || own.UnitAssumed
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))

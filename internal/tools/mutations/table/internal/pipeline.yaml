@@ -38,8 +38,8 @@
   package: cmd
 
 - rule: A converted history records that the unit of its times was assumed.
-  file: read_file.go
-  old: 'UnitAssumed = true'
-  new: 'UnitAssumed = false'
+  file: interpret/rules.go
+  old: 'h.Header.UnitAssumed || imported.BareTime.Text != ""'
+  new: 'h.Header.UnitAssumed'
   test: TestScripts/convert-warnings
   package: cmd
