@@ -112,14 +112,14 @@ func describeTime(h *history.Raw, file *importers.WrittenFile) *report.DryRunTim
 			last = max(last, h.Return(i))
 		}
 	}
-	t := &report.DryRunTime{SpanNS: last - first, IsAssumed: file.TimeUnitAssumed}
+	t := &report.DryRunTime{SpanNS: last - first, IsAssumed: file.TimeUnitAssumed || h.Header.UnitAssumed}
 	names := timeUnits[cmp.Or(file.TimeUnit, time.Nanosecond)]
 	t.Unit = names[0]
 	switch {
 	case file.TimeForm != "":
 		t.Unit = ""
 		t.Text = "each is " + file.TimeForm
-	case file.TimeUnitAssumed:
+	case t.IsAssumed:
 		t.Text = names[1] + " (assumed; unit= in the mapping gives another)"
 	case file.TimeUnit != 0:
 		t.Text = names[1] + " (from the mapping)"
