@@ -252,6 +252,8 @@ func TestWhatMessagesSay(t *testing.T) {
 		{"the fields of steps are columns", steps, "", "steps.key, steps.rev.", "pinyon check"},
 		{"reads keep their results", steps, "--level=read-committed in.write=steps.rev", "out.read=steps.rev",
 			"missing"},
+		{"a doubt that does not matter here", "batch,client,op,value,start,end\n5,1,put,7,1,2\n5,2,get,7,3,4\n", "",
+			"might for another file: it cannot tell what batch means", "cannot propose"},
 		{"only the values are given", zero, "in=value out=value", "pinyon check", "cannot propose"},
 		{"clients without a known name", "rig,slot,op,value,start,end\n1,1,put,7,1,2\n", "--level=sequential",
 			"join two columns", "pinyon check"},
@@ -461,9 +463,10 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 			"2,w,put,k,102,20,25\n2,r,get,k,101,30,35\n"
 		ownKeys = "trial,client,op,key,version,start_ms,end_ms\n1,w,put,a,1,0,5\n1,r,get,a,,10,15\n" +
 			"2,w,put,b,1,20,25\n2,r,get,b,,30,35\n"
-		places = ",worker,op,key,value,start_ms,end_ms\nh1,1,put,x,a,0,5\nh1,1,put,x,b,10,15\nh2,1,get,x,a,30,35\n"
-		gtids  = "client,op,key,value,gtid,start_ms,end_ms\nw,put,x,a,0-1-9,0,5\nw,put,x,b,0-1-10,6,7\nr,get,x,b,0-1-10,8,9\n"
-		hashes = "client,op,key,body,etag,if_match,status,start_ms,end_ms\na,put,k,A,7fc5,,200,0,5\n" +
+		servers = ",client,op,key,value,start_ms,end_ms\nmain,1,put,x,a,0,5\ncopy,1,get,x,a,10,15\n"
+		places  = ",worker,op,key,value,start_ms,end_ms\nh1,1,put,x,a,0,5\nh1,1,put,x,b,10,15\nh2,1,get,x,a,30,35\n"
+		gtids   = "client,op,key,value,gtid,start_ms,end_ms\nw,put,x,a,0-1-9,0,5\nw,put,x,b,0-1-10,6,7\nr,get,x,b,0-1-10,8,9\n"
+		hashes  = "client,op,key,body,etag,if_match,status,start_ms,end_ms\na,put,k,A,7fc5,,200,0,5\n" +
 			"a,put,k,B,9d5e,7fc5,200,6,7\na,put,k,A,,9d5e,timeout,8,9\n"
 	)
 	for _, c := range []struct{ log, flag, want string }{
@@ -474,7 +477,8 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 		{"hostname" + places, "--level=sequential", "yes (process=hostname+worker in --map)"},
 		{"region" + places, "--level=sequential", "yes (process=region+worker in --map)"},
 		{"rack" + places, "--level=sequential", "process=worker+rack"},
-		{gtids, "", "hint.gtid=gtid"},
+		{gtids, "", "one of hint.index=gtid,hint.applied=gtid, unused=gtid"},
+		{"db" + servers, "", "Is db a part of the key? Either no (unused=db in --map), or it names the server (node=db"},
 		{hashes, "", "If it is right, run the flags below to see what to do"},
 	} {
 		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))

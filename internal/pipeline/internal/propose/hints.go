@@ -28,12 +28,20 @@ func (t *table) askForHints() error {
 		phrase.Join(slices.Compact(algo.Sorted(t.given.Hints)), ", ", offer))
 }
 
-// asHint returns the assignment that makes a hint of a column, or "" if the column is unlike one in the rows of op.
+// logPositionWords name the position of a write in a replicated log, or how far a replica has applied that log.
+const logPositionWords = "gtid lsn"
+
+// asHint returns the assignments that make a hint of a column, or "" if the column is unlike one in the rows of op.
 func (t *table) asHint(op *operation, column string) string {
 	name := "hint." + ownName(column)
-	mayOrder := op.hasIntegers(column) || named(column, versionWords+" "+positionWords+" gtid")
+	mayOrder := op.hasIntegers(column) || named(column, versionWords+" "+positionWords+" "+logPositionWords)
 	if !mayOrder || len(texts(t.rows, column)) < 2 || t.stated.has(name) {
 		return ""
+	}
+	// Under these names, the oracle applied-index is inferred.
+	isFilledBy := func(verbs string) bool { return len(filling(t.rowsOf(verbs), column)) > 0 }
+	if named(column, logPositionWords) && isFilledBy(storingVerbs) && isFilledBy(readingVerbs) && t.stated.only("hint") == nil {
+		return assignment("hint.index", "", []string{column}) + "," + assignment("hint.applied", "", []string{column})
 	}
 	return assignment(name, "", []string{column})
 }

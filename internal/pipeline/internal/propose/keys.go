@@ -97,8 +97,8 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		case t.family == keyValues && under(column, "key"), t.family == streams && named(column, "partition shard"):
 			isPart = true
 		case t.family == streams:
-		case named(column, containerWords+" "+scopeWords) && !named(column, "version"), mayBeOnlyKey:
-			isLikely := named(column, containerWords) && !op.hasIntegers(column)
+		case named(column, containerWords+" "+scopeWords) && !named(column, "version") && !namesNode(column), mayBeOnlyKey:
+			isLikely := named(column, containerWords) && !op.hasIntegers(column) && !t.separatesReads(column)
 			isPart = t.isInKey(column, "Is %s a part of the key?", isLikely, whole)
 		}
 		if isPart {
@@ -110,6 +110,14 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		return whole
 	}
 	return key
+}
+
+// separatesReads reports whether reads and writes never have the same text in a column, as where it tells a primary from
+// its replicas. With that column in the key, no read could see a write.
+func (t *table) separatesReads(column string) bool {
+	written := texts(t.rowsOf(storingVerbs), column)
+	read := texts(t.rowsOf(readingVerbs), column)
+	return len(written) > 0 && len(read) > 0 && overlap(written, read) == 0
 }
 
 // mayBeOtherKey reports whether a column is called a key, but perhaps not of an object, as with api_key.
@@ -147,6 +155,9 @@ func (t *table) isInKey(column, question string, isLikely bool, whole []string) 
 	answers := []string{"yes (" + inMap("key", whole...) + ")", "no (" + inMap("unused", column) + ")"}
 	if retry, _ := t.firstRetry([]string{column}); retry != nil && mayBeOtherKey(column) && t.mayJoinRetries() {
 		answers[1] += ", or the store recognizes a retry by it (" + inMap("request", column) + ")"
+	}
+	if t.separatesReads(column) && !t.stated.has("node") {
+		answers[1] += ", or it names the server (" + inMap("node", column) + ")"
 	}
 	if !isLikely {
 		slices.Reverse(answers)

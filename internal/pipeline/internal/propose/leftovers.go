@@ -118,6 +118,9 @@ func (t *table) askAbout(op *operation, column string) string {
 	}
 	aboutHint := ""
 	if hint := t.asHint(op, column); hint != "" {
+		if named(column, logPositionWords) { // it is hardly anything else
+			answers = nil
+		}
 		answers = append(answers, hint)
 		aboutHint = ". " + whatHintsAre
 	}

@@ -15,7 +15,7 @@ const (
 	nodeWords = "node replica server endpoint host hostname"
 	// nodeNameWords may stand beside one of nodeWords, as in node_id. With any other word, as in replica_lag or
 	// client_host, the column says something else.
-	nodeNameWords = "id name addr address target"
+	nodeNameWords = "id name addr address target db database"
 )
 
 // findNode maps the node. It runs after the steps that find what the model needs, and takes none of their columns.

@@ -277,7 +277,7 @@ func (d Draft) Advice(given commandline.Line) string {
 	}
 	for _, doubt := range slices.Concat(d.MayHide, d.MayExcuse) {
 		doubt, _, _ = strings.Cut(doubt, ". ") // the rest says how to settle it
-		notes = append(notes, "For another file, it may matter that "+doubt+".")
+		notes = append(notes, "This does not change the verdict here, but might for another file: "+doubt+".")
 	}
 	return text + phrase.Join(notes, "", func(note string) string { return "\n  - " + phrase.Printable(note) })
 }
