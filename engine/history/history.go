@@ -121,6 +121,8 @@ type Header struct {
 	NilReadAssumed bool
 	// Answers states what the results of operations mean, as the flag --answer does.
 	Answers string
+	// AppliedAnswers are the statements that convert has applied. A check only reports those that its model ignores.
+	AppliedAnswers string
 	// LiteralKeys says that a key is one key even if it looks like a range, as keys=literal does in --map.
 	LiteralKeys bool
 	// LacksVersions says that conditions on versions were turned into conditions on values. That was shown to be right

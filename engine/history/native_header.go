@@ -39,6 +39,7 @@ var headerFields = []headerField{
 	flagField("nil_read_assumed", func(h *Header) *bool { return &h.NilReadAssumed }),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
 	textField("answers", func(h *Header) *string { return &h.Answers }),
+	textField("applied_answers", func(h *Header) *string { return &h.AppliedAnswers }),
 	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
 	flagField("lacks_versions", func(h *Header) *bool { return &h.LacksVersions }),
 	textField("converted_from", func(h *Header) *string { return &h.ConvertedFrom }),

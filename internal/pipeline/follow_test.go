@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -64,6 +65,27 @@ func TestFollow(t *testing.T) {
 				<-ctx.Done()
 			})
 		}
+	}
+}
+
+// The conventions of another format may need the whole history, as to try the order of its times.
+func TestFollowWaitsForTheEndOfAConvertedFile(t *testing.T) {
+	for format, waits := range map[string]bool{"native": false, "chaos": true} {
+		synctest.Test(t, func(t *testing.T) {
+			stdin, w := io.Pipe()
+			go func() {
+				io.WriteString(w, strings.Replace(followHeader, "}", `,"converted_from":"`+format+`"}`, 1))
+				io.WriteString(w, followEvents(0, `"f":"read"`, `,"out":1`, 2, 3)+followEvents(1, `"f":"write","in":1`, "", 4, 5))
+				time.Sleep(time.Minute)
+				w.Close()
+			}()
+			start := time.Now()
+			r, _ := pinyon.Follow(t.Context(), "-", allowing(pinyon.Options{Stdin: stdin}), nil)
+			if r.Kind != pinyon.Violation || time.Since(start) >= time.Minute != waits {
+				t.Errorf("%s, after %v: %v", format, time.Since(start), r)
+			}
+			time.Sleep(time.Minute)
+		})
 	}
 }
 

@@ -195,9 +195,8 @@ func (s Statement) NamesAnyOther() bool { return s.Result == anyOther }
 // ignoresPlaceholder is the statement about the text that a converted file has in place of an ignored result.
 const ignoresPlaceholder = `*:"(ignored)"=` + Ignored
 
-// Remaining returns the statements that a history still needs after all of them have been applied to it. To apply
-// those changes nothing more. If both a success and a refusal are stated, the true that stands for the success is an
-// answer, and no mere acknowledgement.
+// Remaining returns the statements that a history still needs after all of them have been applied to it. If both a
+// success and a refusal are stated, the true that stands for the success is an answer, and no mere acknowledgement.
 func (a Answers) Remaining() string {
 	var kept []string
 	for _, s := range a {
@@ -206,44 +205,29 @@ func (a Answers) Remaining() string {
 			kept = append(kept, s.String())
 		case Ignored, Duplicate: // the result is gone, and history.WriteNative writes a text in its place
 			kept = append(kept, ignoresPlaceholder)
-		case Refused: // the false that stands for a refusal needs no guess
-			kept = append(kept, s.restated())
-		case Old:
+		case Refused, Old: // the false that stands for a refusal needs no guess
 			kept = append(kept, Statement{Operation: s.Operation, Result: "false", Meaning: Value}.String())
 		}
 		isRefusal := func(other Statement) bool { return other.Meaning == Refused }
 		if s.Meaning == OK && slices.ContainsFunc(a.About(s.Operation), isRefusal) {
-			kept = append(kept, s.restated())
+			kept = append(kept, Statement{Operation: s.Operation, Result: "true", Meaning: Value}.String())
 		}
 	}
 	return strings.Join(slices.Compact(algo.Sorted(kept)), ",")
 }
 
-// restated returns s as a statement about the result that it has produced.
-func (s Statement) restated() string {
-	s.Result = s.Replacement.Text()
-	return s.String()
-}
-
-// ForConversion is Remaining with two more kinds of statements, which a model must not see, because it takes any stated
-// result to need no guess. A duplicate may repeat an attempt in another file that is yet to be merged with this one.
-// And a check must be able to say that its model ignores a value which the user has put in place of a result.
-func (a Answers) ForConversion() string {
-	var kept []string
-	for _, s := range a { // in the user's order, which decides between the first two meanings
-		if s.Meaning == Duplicate || s.Meaning == Value {
-			kept = algo.AppendNew(kept, s.String())
-		}
+// RemainingForMerge is Remaining for a history that may yet be merged with others. It also keeps the statements about
+// duplicates, since the attempt that was applied may be in another file.
+func (a Answers) RemainingForMerge() string {
+	if !slices.ContainsFunc(a, func(s Statement) bool { return s.Meaning == Duplicate }) {
+		return a.Remaining()
 	}
 	remaining, _ := ParseAnswers(a.Remaining()) // it consists of valid statements
-	kept = algo.AppendNew(kept, algo.Map(remaining, Statement.String)...)
-	for _, s := range a {
-		if s.Meaning != OK && s.Replacement != history.Absent {
-			kept = algo.AppendNew(kept, s.restated())
+	kept := []string{ignoresPlaceholder}
+	for _, s := range slices.Concat(a, remaining) { // in the user's order, which decides between these two meanings
+		if (s.Meaning == Duplicate || s.Meaning == Value) && !slices.Contains(kept, s.String()) {
+			kept = append(kept, s.String())
 		}
-	}
-	if slices.Contains(kept, ignoresPlaceholder) { // before any *=duplicate
-		kept = algo.AppendNew([]string{ignoresPlaceholder}, kept...)
 	}
 	return strings.Join(kept, ",")
 }

@@ -94,7 +94,11 @@ func (d *deriver) learnVersion(row *tableRow) error {
 			}
 			return nil
 		}
-		known.showsNewVersions = known.showsNewVersions || d.isAnswered(row) && condition.text != "-1"
+		// A condition such as null, 0 or -1 names no version that the write could have repeated.
+		expected := keyAnd{key.v.Label(), logtext.Unquote(condition.text)}
+		if d.isAnswered(row) && known.values[expected] != nil && expected.text != logtext.Unquote(version.text) {
+			known.showsNewVersions = true
+		}
 	}
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
 	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)

@@ -169,6 +169,8 @@ func TestVersionsThatComeBack(t *testing.T) {
 		{"a write that timed out repeats its condition", one, start + "put,x,on,b2e,b2e,timeout,4,\n", advice},
 		{"a write of another value repeats it", one, start + "put,x,off,b2e,b2e,ok,4,5\n", advice},
 		{"all writes repeat their conditions", one, echoes, advice},
+		{"the same after a condition of null", one, strings.Replace(echoes, "b2e,,", "b2e,null,", 1), advice},
+		{"the same after a creation", one, strings.Replace(echoes, "b2e,,", "b2e,0,", 1), advice},
 		{"the same, and the user's word", one + ",versions=hashes", echoes, `cas x(["on","on"])`},
 		{"a write that was repeated", one, start + "put,y,z,c3,,ok,4,4\nput,y,z,c3,,ok,5,5\n" + timeout, advice},
 		{"the initial value under a new version", one, initial + "put,x,first,c3d,b2e,ok,4,5\n", "which write made"},

@@ -6,7 +6,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -21,18 +20,9 @@ import (
 
 // warnOfUnusedAnswers adds a warning for each statement that gives meaning to a result which the model does not check.
 func warnOfUnusedAnswers(r *decide.Result, input *interpret.Input, o *settings.Options) {
-	all, _ := guessed.ParseAnswers(input.Answers) // both have been validated
-	ofFlag, _ := guessed.ParseAnswers(o.Answers)
 	s := r.Report.Subject
-	// Before headers had converted_from, convert stored a stated success and refusal as true=value and false=value, in
-	// sorted order, and always with fail_cas.
-	isOldConversion := input.Claim.ConvertedFrom == "" && input.Claim.FailCas != ""
-	for _, statement := range all {
-		refusal := guessed.Statement{Operation: statement.Operation, Result: "false", Meaning: guessed.Value}
-		_, afterRefusal, _ := strings.Cut(input.Claim.Answers, refusal.String())
-		isDerived := isOldConversion && statement.Result == "true" && !slices.Contains(ofFlag, statement) &&
-			strings.Contains(afterRefusal, statement.String())
-		if isDerived || !claimsInformation(statement) {
+	for _, statement := range input.StatedAnswers(o) {
+		if !claimsInformation(statement) {
 			continue
 		}
 		if x := firstUnchecked(s, input.Raw, statement); x >= 0 {

@@ -100,7 +100,25 @@ func (input *Input) RecordAssumptions(o *settings.Options) {
 	header.NilReadAssumed = !input.StatesNilRead(o)
 	header.OrderAssumed = o.Parse.Order == ""
 	answers, _ := reading.ParseAnswers(input.Answers) // applyAnswers has reported any mistake
-	header.Answers = answers.ForConversion()
+	header.Answers = answers.RemainingForMerge()
+	header.AppliedAnswers = phrase.Join(input.StatedAnswers(o), ",", reading.Statement.String)
+}
+
+// StatedAnswers returns the statements about results that somebody has made, also for the original of a converted file.
+// The history has been rewritten by all of them.
+func (input *Input) StatedAnswers(o *settings.Options) reading.Answers {
+	ofFlag, _ := reading.ParseAnswers(o.Answers) // Prepare has reported any mistake in these
+	ofHeader, _ := reading.ParseAnswers(input.Claim.Answers)
+	applied, _ := reading.ParseAnswers(input.Claim.AppliedAnswers)
+	stated := ofFlag
+	for i, s := range ofHeader {
+		// Pinyon always writes fail_cas. It stores a stated success and refusal as false=value and then true=value.
+		followsRefusal := ofHeader[:i].About(s.Operation).For(history.False) != nil
+		if input.Claim.FailCas == "" || s.Result != "true" || !followsRefusal {
+			stated = algo.AppendNew(stated, s)
+		}
+	}
+	return algo.AppendNew(stated, applied...)
 }
 
 // StatesNilRead reports whether the user or the file has said what a read of null means.

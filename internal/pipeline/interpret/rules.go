@@ -57,6 +57,9 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	if o.Unfinished && h.Header.PendingExpires > 0 {
 		inflight.ExemptOpenCalls(h)
 	}
+	if _, err := guessed.ParseAnswers(h.Header.AppliedAnswers); err != nil {
+		return nil, &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
+	}
 	input.Answers = guessed.Join(o.Answers, h.Header.Answers)
 	remarks, err := applyAnswers(h, input.Answers)
 	if err != nil {

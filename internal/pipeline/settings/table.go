@@ -135,7 +135,7 @@ var takenByAll = []string{
 	// Pinyon writes these to keep the defaults of a format.
 	"Header.Ties", "Header.HasTies", "Header.Completions", "Header.NilReadAssumed", "Header.LiteralKeys",
 	"Header.LacksVersions", "Header.ConvertedFrom", "Header.UnitAssumed", "Header.Untimed", "Header.OrderAssumed",
-	"Header.SplitAtTimeouts",
+	"Header.SplitAtTimeouts", "Header.AppliedAnswers",
 	// These only describe the recording.
 	"Header.Nodes", "Header.Seed", "Header.Source", "Header.Started", "Header.TimeOrigin",
 }

@@ -19,6 +19,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/reading"
 	"pinyon/models"
 )
 
@@ -186,6 +187,9 @@ func (l nodeLog) checkCompatible(first nodeLog) error {
 		return fmt.Errorf("its times, such as %s on line %d, seem to have another unit than those of %s, such as %s; "+
 			"all files of a run must use one. If they do, state it with unit= in the mapping", l.report.BareTime.Text,
 			l.report.BareTime.Line, first.raw.Path, first.report.BareTime.Text)
+	case l.mayHaveOtherUnit(first):
+		return fmt.Errorf("this file or %s was converted from times without a unit, and the two may have different "+
+			"ones; convert again with unit= in the mapping", first.raw.Path)
 	case l.report.Keyed != first.report.Keyed:
 		return fmt.Errorf("either this file or %s seems to have [key value] pairs, but not both; "+
 			"use --keyed yes or --keyed no", first.raw.Path)
@@ -194,14 +198,26 @@ func (l nodeLog) checkCompatible(first nodeLog) error {
 }
 
 // hasWallClock reports whether the times of l look like Unix time: at least 1e18 nanoseconds, which was in 2001.
-func (l nodeLog) hasWallClock() bool {
+func (l nodeLog) hasWallClock() bool { return l.firstTime() >= 1e18 }
+
+// mayHaveOtherUnit reports whether the unit of one of two converted files was assumed, and that of the other was either
+// known, or shows another size, as Unix times in seconds and in milliseconds do.
+func (l nodeLog) mayHaveOtherUnit(other nodeLog) bool {
+	earlier := min(l.firstTime(), other.firstTime())
+	later := max(l.firstTime(), other.firstTime())
+	isAssumed := l.raw.Header.UnitAssumed
+	return isAssumed != other.raw.Header.UnitAssumed || isAssumed && earlier >= 1e9 && later/earlier > 500
+}
+
+// firstTime returns the time, as it was recorded, of the first operation or note of l.
+func (l nodeLog) firstTime() int64 {
 	t := l.raw.Header.TimeOrigin
 	if l.raw.Len() > 0 {
 		t += l.raw.Invoke(0)
 	} else if len(l.raw.Notes) > 0 {
 		t += l.raw.Notes[0].From
 	}
-	return t >= 1e18
+	return t
 }
 
 // mergeField sets *all to own, unless it is set already. It returns false if both are set and differ.
@@ -236,6 +252,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	if !mergeField(&all.ConvertedFrom, own.ConvertedFrom) {
 		all.ConvertedFrom = l.raw.Format // the conventions of one original do not fit the other
 	}
+	all.AppliedAnswers = reading.Join(all.AppliedAnswers, own.AppliedAnswers)
 	all.UnitAssumed = all.UnitAssumed || own.UnitAssumed
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))
@@ -293,6 +310,10 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	all.Notes += own.Notes
 	all.Skipped += own.Skipped
 	all.BareTime = cmp.Or(all.BareTime, own.BareTime)
+	if l.raw.Len() > 0 && (own.BareTime.Text == "") != (first.report.BareTime.Text == "") {
+		all.BareTime.IsBesideUnits = true
+	}
+	all.KeyField = cmp.Or(all.KeyField, own.KeyField)
 	all.Warnings = append(all.Warnings, phrase.Each(own.Warnings, named)...)
 	all.MayAccuse = append(all.MayAccuse, phrase.Each(own.MayAccuse, named)...)
 	all.MayHide = append(all.MayHide, phrase.Each(own.MayHide, named)...)

@@ -145,8 +145,10 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 	isVersion := func(c string) bool { return named(c, versionWords+" "+positionWords) && !named(c, timeWords) }
 	isRival := func(c string) bool { return c != column && fits(c) && !t.hidesWrites(op, c) }
 	columns := append(algo.Filter(algo.Filter(t.free(op), isVersion), isRival), column)
-	if role == "in" && t.mirrorsWrites(column) {
-		columns = append(columns, algo.Filter(t.setAside(op), isRival)...)
+	for _, c := range t.setAside(op) {
+		if role == "in" && isRival(c) && (isVersion(c) || t.mirrorsWrites(column)) {
+			columns = append(columns, c)
+		}
 	}
 	answers := phrase.Each(columns, func(c string) string {
 		if t.mirrorsWrites(c) {

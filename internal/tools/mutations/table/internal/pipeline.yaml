@@ -36,10 +36,3 @@
   new: 'false {'
   test: TestScripts/convert-warnings
   package: cmd
-
-- rule: A converted history records that the unit of its times was assumed.
-  file: interpret/rules.go
-  old: 'h.Header.UnitAssumed || imported.BareTime.Text != ""'
-  new: 'h.Header.UnitAssumed'
-  test: TestScripts/convert-warnings
-  package: cmd

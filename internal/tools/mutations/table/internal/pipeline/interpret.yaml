@@ -11,3 +11,10 @@
   new: 'ClockError.All += 0'
   test: TestCoarseTimesAreAllowedFor
   package: internal/pipeline
+
+- rule: A converted history records that the unit of its times was assumed.
+  file: rules.go
+  old: 'h.Header.UnitAssumed || imported.BareTime.Text != ""'
+  new: 'h.Header.UnitAssumed'
+  test: TestScripts/convert-warnings
+  package: cmd
