@@ -6,6 +6,7 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -87,19 +88,16 @@ func (d *deriver) learnVersion(row *tableRow) error {
 		return nil
 	}
 	// A write may show the version that it expects, and not the one that it made. Other rows must tell which.
-	if condition, _ := d.get(row, "if"); isWrite && condition.text != "" {
-		if condition.text == version.text {
-			if d.isAnswered(row) {
-				stored.kept = append(stored.kept, logtext.Unquote(version.text))
-			}
-			return nil
+	condition, _ := d.get(row, "if")
+	expected := logtext.Unquote(condition.text)
+	if isWrite && expected == logtext.Unquote(version.text) {
+		if d.isAnswered(row) {
+			stored.kept = append(stored.kept, expected)
 		}
-		// A condition such as null, 0 or -1 names no version that the write could have repeated.
-		expected := keyAnd{key.v.Label(), logtext.Unquote(condition.text)}
-		if d.isAnswered(row) && known.values[expected] != nil && expected.text != logtext.Unquote(version.text) {
-			known.showsNewVersions = true
-		}
+		return nil
 	}
+	namesVersion := orNull(condition.v) != history.Null && !slices.Contains([]string{"", "0", "-1"}, expected)
+	known.showsNewVersions = known.showsNewVersions || isWrite && namesVersion && d.isAnswered(row)
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
 	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
 	known.startAtZero = known.startAtZero || ofVersion.text == "0"

@@ -52,7 +52,7 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
 	shown := s.shown
-	if v.showsNewVersions && len(s.versions) == 1 {
+	if v.showsNewVersions && !v.areNoHashes && len(s.versions) == 1 {
 		shown += algo.Count(s.kept, func(version string) bool { return version == s.versions[0] })
 	}
 	allGetOne := len(s.versions) == 1 && (shown == s.writes || v.areHashes)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -192,6 +193,21 @@ func unixUnit(n int64) uint8 {
 		}
 	}
 	return notUnix
+}
+
+// HaveOneUnixUnit reports whether two histories, whose times had no unit, agree on the unit in which all of their calls
+// would be Unix times of our days, or on there being none.
+func HaveOneUnixUnit(a, b *history.Raw) bool {
+	unitsOf := func(h *history.Raw) (units uint8) {
+		for i := range h.Len() {
+			units |= unixUnit(h.Header.TimeOrigin + h.Invoke(i))
+		}
+		if bits.OnesCount8(units) != 1 {
+			return notUnix
+		}
+		return units
+	}
+	return unitsOf(a) == unitsOf(b)
 }
 
 const notATime = "is not a time; expected a number, or a date such as 2020-05-13T10:57:38.07Z"

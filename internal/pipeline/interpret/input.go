@@ -113,12 +113,24 @@ func (input *Input) StatedAnswers(o *settings.Options) reading.Answers {
 	stated := ofFlag
 	for i, s := range ofHeader {
 		// Pinyon always writes fail_cas. It stores a stated success and refusal as false=value and then true=value.
-		followsRefusal := ofHeader[:i].About(s.Operation).For(history.False) != nil
-		if input.Claim.FailCas == "" || s.Result != "true" || !followsRefusal {
+		refusal := ofHeader[:i].About(s.Operation).For(history.False)
+		isDerived := input.Claim.FailCas != "" && s.Result == "true" && refusal != nil && refusal.Meaning == reading.Value
+		if !isDerived && !ofHeader.IsLeftByConversion(s) {
 			stated = algo.AppendNew(stated, s)
 		}
 	}
 	return algo.AppendNew(stated, applied...)
+}
+
+// answersToApply returns the statements of --answer and of the header. It leaves out those of the flag that convert has
+// applied already, since a second time they might change a result again. Merged files may each have had others.
+func (input *Input) answersToApply(o *settings.Options) string {
+	if input.Claim.AppliedAnswers == "" || len(o.Together) > 0 {
+		return reading.Join(o.Answers, input.Claim.Answers)
+	}
+	ofFlag, _ := reading.ParseAnswers(o.Answers) // both have been validated
+	applied, _ := reading.ParseAnswers(input.Claim.AppliedAnswers)
+	return reading.Join(phrase.Join(algo.Minus(ofFlag, applied), ",", reading.Statement.String), input.Claim.Answers)
 }
 
 // StatesNilRead reports whether the user or the file has said what a read of null means.

@@ -60,7 +60,7 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	if _, err := guessed.ParseAnswers(h.Header.AppliedAnswers); err != nil {
 		return nil, &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
 	}
-	input.Answers = guessed.Join(o.Answers, h.Header.Answers)
+	input.Answers = input.answersToApply(o)
 	remarks, err := applyAnswers(h, input.Answers)
 	if err != nil {
 		return nil, err

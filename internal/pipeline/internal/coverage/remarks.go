@@ -143,7 +143,8 @@ func (p pass) noteErrors() (notices []string) {
 
 // noteNoOverlap returns a notice if no two calls could have raced, and otherwise "".
 func (p pass) noteNoOverlap() string {
-	if p.Subject.OK < fewCalls {
+	// The session guarantees promise nothing about races, and are usually tested one call at a time.
+	if p.Subject.OK < fewCalls || consistency.Implies("session", p.CheckedLevel.Name) {
 		return ""
 	}
 	for limit := effects.FirstCalls; ; limit *= 8 {

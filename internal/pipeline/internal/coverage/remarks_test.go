@@ -75,6 +75,7 @@ func TestRemarksOnAPassThatTestedLittle(t *testing.T) {
 		{ops: andThen(5, refused, put, get), want: "mostly-errors"},
 		{ops: andThen(5, refused, put, get, cas)},
 		{ops: andThen(300, get, put), want: "no-overlap"},
+		{pinyon.Options{Level: "session"}, andThen(300, get, put), "sessions-untested"},
 	} {
 		c.options.Model = "kv"
 		c.options.Require = []string{"complete"}

@@ -198,26 +198,21 @@ func (l nodeLog) checkCompatible(first nodeLog) error {
 }
 
 // hasWallClock reports whether the times of l look like Unix time: at least 1e18 nanoseconds, which was in 2001.
-func (l nodeLog) hasWallClock() bool { return l.firstTime() >= 1e18 }
-
-// mayHaveOtherUnit reports whether the unit of one of two converted files was assumed, and that of the other was either
-// known, or shows another size, as Unix times in seconds and in milliseconds do.
-func (l nodeLog) mayHaveOtherUnit(other nodeLog) bool {
-	earlier := min(l.firstTime(), other.firstTime())
-	later := max(l.firstTime(), other.firstTime())
-	isAssumed := l.raw.Header.UnitAssumed
-	return isAssumed != other.raw.Header.UnitAssumed || isAssumed && earlier >= 1e9 && later/earlier > 500
-}
-
-// firstTime returns the time, as it was recorded, of the first operation or note of l.
-func (l nodeLog) firstTime() int64 {
+func (l nodeLog) hasWallClock() bool {
 	t := l.raw.Header.TimeOrigin
 	if l.raw.Len() > 0 {
 		t += l.raw.Invoke(0)
 	} else if len(l.raw.Notes) > 0 {
 		t += l.raw.Notes[0].From
 	}
-	return t
+	return t >= 1e18
+}
+
+// mayHaveOtherUnit reports whether the unit of one of two converted files was assumed, and that of the other was either
+// known, or seems to be another one.
+func (l nodeLog) mayHaveOtherUnit(other nodeLog) bool {
+	isAssumed := l.raw.Header.UnitAssumed
+	return isAssumed != other.raw.Header.UnitAssumed || isAssumed && !importers.HaveOneUnixUnit(l.raw, other.raw)
 }
 
 // mergeField sets *all to own, unless it is set already. It returns false if both are set and differ.

@@ -479,7 +479,11 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 		{"region" + places, "--level=sequential", "yes (process=region+worker in --map)"},
 		{"rack" + places, "--level=sequential", "process=worker+rack"},
 		{gtids, "", "one of hint.index=gtid,hint.applied=gtid, unused=gtid"},
-		{"db" + servers, "", "Is db a part of the key? Either no (unused=db in --map), or it names the server (node=db"},
+		{"db" + servers, "", "Is db a part of the key? Either no (node=db in --map if it names the server"},
+		{"db_host,client,op,key,value,start_ms,end_ms\neu,1,put,x,a,0,5\nus,1,put,x,b,10,15\neu,1,get,x,a,20,25\n", "",
+			"yes (key=db_host+key"},
+		{"op,key,value,status,start_ms,end_ms\nput,x,a,200,0,5\nget,x,a,200,6,7\nget,x,,304,10,15\n", "",
+			"Either the row does not show the result (info.get=304 in --map), or nothing was found (missing.get=304 in --map)."},
 		{hashes, "", "If it is right, run the flags below to see what to do"},
 	} {
 		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))

@@ -31,7 +31,9 @@ func (t *table) findConditions() error {
 		positions := algo.Filter(t.free(op), func(c string) bool { return isPositional(c) && !isResult(c) })
 		hasExtraArgument := op.is("cas replace") && len(positions) == 2 ||
 			op.is("compare-and-delete delete") && len(positions) == 1
-		isCondition := func(c string) bool { return under(c, conditionWords) }
+		isCondition := func(c string) bool {
+			return under(c, conditionWords) || named(c, "base parent") && named(c, versionWords+" "+digestWords)
+		}
 		condition := t.pickFor(op, "if", wanted{
 			orElse: func(c string) bool {
 				// Other names are conditions only in a request, or in an operation that must have one.
@@ -75,6 +77,7 @@ func (t *table) findVersions() error {
 	for _, op := range t.having(storingVerbs + " " + readingVerbs + " " + countingVerbs) {
 		version := t.pickFor(op, "version", wanted{
 			words: versionWords, prefer: []test{isExpected},
+			orElse: func(c string) bool { return named(c, digestWords) && isExpected(c) },
 			must: func(c string) bool {
 				return !named(c, "create created lock") && (isExpected(c) || !named(c, "ts timestamp index seq"))
 			},

@@ -38,7 +38,7 @@ func (t *table) asHint(op *operation, column string) string {
 	if !mayOrder || len(texts(t.rows, column)) < 2 || t.stated.has(name) {
 		return ""
 	}
-	// Under these names, the oracle applied-index is inferred.
+	// Under these names, the oracle applied-index can read them.
 	isFilledBy := func(verbs string) bool { return len(filling(t.rowsOf(verbs), column)) > 0 }
 	if named(column, logPositionWords) && isFilledBy(storingVerbs) && isFilledBy(readingVerbs) && t.stated.only("hint") == nil {
 		return assignment("hint.index", "", []string{column}) + "," + assignment("hint.applied", "", []string{column})

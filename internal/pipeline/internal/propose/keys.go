@@ -97,8 +97,8 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		case t.family == keyValues && under(column, "key"), t.family == streams && named(column, "partition shard"):
 			isPart = true
 		case t.family == streams:
-		case named(column, containerWords+" "+scopeWords) && !named(column, "version") && !namesNode(column), mayBeOnlyKey:
-			isLikely := named(column, containerWords) && !op.hasIntegers(column) && !t.separatesReads(column)
+		case named(column, containerWords+" "+scopeWords) && !named(column, "version"), mayBeOnlyKey:
+			isLikely := named(column, containerWords) && !op.hasIntegers(column) && !t.mayNameServer(column)
 			isPart = t.isInKey(column, "Is %s a part of the key?", isLikely, whole)
 		}
 		if isPart {
@@ -112,12 +112,12 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 	return key
 }
 
-// separatesReads reports whether reads and writes never have the same text in a column, as where it tells a primary from
-// its replicas. With that column in the key, no read could see a write.
-func (t *table) separatesReads(column string) bool {
+// mayNameServer reports whether a column is called a server, or reads and writes never have the same text in it, as where
+// it tells a primary from its replicas. With such a column in the key, no read could see a write.
+func (t *table) mayNameServer(column string) bool {
 	written := texts(t.rowsOf(storingVerbs), column)
 	read := texts(t.rowsOf(readingVerbs), column)
-	return len(written) > 0 && len(read) > 0 && overlap(written, read) == 0
+	return namesNode(column) || len(written) > 0 && len(read) > 0 && overlap(written, read) == 0
 }
 
 // mayBeOtherKey reports whether a column is called a key, but perhaps not of an object, as with api_key.
@@ -153,17 +153,17 @@ func (t *table) mainKeyOf(candidates []string, operations []*operation) string {
 // isInKey chooses whether a column is in the key, which would then be whole.
 func (t *table) isInKey(column, question string, isLikely bool, whole []string) bool {
 	answers := []string{"yes (" + inMap("key", whole...) + ")", "no (" + inMap("unused", column) + ")"}
+	if t.mayNameServer(column) && !t.stated.has("node") {
+		answers[1] = "no (" + inMap("node", column) + " if it names the server, and otherwise " + inMap("unused", column) + ")"
+	}
 	if retry, _ := t.firstRetry([]string{column}); retry != nil && mayBeOtherKey(column) && t.mayJoinRetries() {
 		answers[1] += ", or the store recognizes a retry by it (" + inMap("request", column) + ")"
-	}
-	if t.separatesReads(column) && !t.stated.has("node") {
-		answers[1] += ", or it names the server (" + inMap("node", column) + ")"
 	}
 	if !isLikely {
 		slices.Reverse(answers)
 	}
 	isIn := (t.choose(fmt.Sprintf(question, column), answers...) == 0) == isLikely
-	if !isIn {
+	if !isIn && !namesNode(column) { // which findNode takes
 		t.taken[column] = true
 		remark(&t.out.Notes, "Not used: %s.", column)
 	}

@@ -266,6 +266,9 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 		return append([]signal{no}, algo.Filter(readings, func(s signal) bool { return s != no })...)
 	case strongest == notOK, strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return readings
+	// To call a read without a value a success would say that it found nothing, which is false of a 304.
+	case strongest == unfamiliar && op.is("get") && r.in("out") == "" && mayBeAnswer:
+		return readings
 	case strongest == unfamiliar:
 		return append(readings, answered)
 	// The no may be only the default beside an error, or a field that this operation does not use.
@@ -349,6 +352,9 @@ func readingsOf(r *row, status string, among ...signal) (answers []string) {
 		indefinite: {"it may have taken effect", "info"}, failed: {"it had no effect", "fail"},
 		no: {"the store said no", "refused"}, refusal: {"the store said no", "refused"},
 		notFound: {"nothing was found", "missing"}, answered: {"it succeeded", "ok"},
+	}
+	if r.op.is("get") {
+		readings[indefinite] = [2]string{"the row does not show the result", "info"}
 	}
 	for _, s := range among {
 		answers = append(answers, readings[s][0]+" ("+inMap(readings[s][1]+"."+r.op.name, status)+")")

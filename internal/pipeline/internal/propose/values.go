@@ -67,6 +67,14 @@ func (t *table) findValues() error {
 			t.findOldValue(op)
 		}
 	}
+	// What a counter returns is seldom called a value, but its reads use the column of its increments.
+	for _, counting := range t.having(countingVerbs) {
+		for _, op := range t.having("get") {
+			if op.column("out") == "" && slices.Contains(t.free(op), counting.column("out")) {
+				op.set("out", counting.column("out"))
+			}
+		}
+	}
 	return t.findEmptyOutputs()
 }
 
@@ -321,7 +329,7 @@ func (t *table) findAmountAndCount(op *operation) {
 	if count != "" {
 		role = "in"
 	}
-	other := t.pick(t.free(op), wanted{name: role + "." + op.name, words: valueWords + " count counter", must: isCount})
+	other := t.pick(t.free(op), wanted{name: role + "." + op.name, words: valueWords + " count counter total balance", must: isCount})
 	if other != "" && amount == "" && count == "" && op.sends(other) &&
 		t.choose(fmt.Sprintf("Is %s the amount of %s, or the count that it returned?", other, op.name),
 			inMap("in."+op.name, other), inMap("out."+op.name, other)) == 0 {
