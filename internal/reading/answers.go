@@ -161,7 +161,7 @@ func (a Answers) For(result history.Value) *Statement {
 	var fallback *Statement
 	for i := range a {
 		switch s := &a[i]; {
-		case s.Operation == anyOther && fallback != nil && fallback.Operation != anyOther && !a.IsLeftByConversion(*s):
+		case s.Operation == anyOther && fallback != nil && fallback.Operation != anyOther && s.String() != ignoresPlaceholder:
 			// An earlier * about this very operation has covered the result.
 		case s.Meaning == Number && AsNumbers(result) == result:
 		case s.Part != "" && !IsCompound(result):

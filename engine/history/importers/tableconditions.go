@@ -6,7 +6,6 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -32,8 +31,8 @@ type versionedValues struct {
 	areReadsFresh bool
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
-	// showsNewVersions says that some conditional write shows another version than the one that it expected.
-	showsNewVersions bool
+	// replaced has the conditions of the successful writes that show some other version.
+	replaced []keyAnd
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
 	startAtZero bool
 }
@@ -96,8 +95,9 @@ func (d *deriver) learnVersion(row *tableRow) error {
 		}
 		return nil
 	}
-	namesVersion := orNull(condition.v) != history.Null && !slices.Contains([]string{"", "0", "-1"}, expected)
-	known.showsNewVersions = known.showsNewVersions || isWrite && namesVersion && d.isAnswered(row)
+	if isWrite && expected != "" && d.isAnswered(row) {
+		known.replaced = append(known.replaced, keyAnd{key.v.Label(), expected})
+	}
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
 	known.values[ofVersion] = algo.AppendNew(known.values[ofVersion], value.v)
 	known.startAtZero = known.startAtZero || ofVersion.text == "0"

@@ -52,11 +52,20 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
 	shown := s.shown
-	if v.showsNewVersions && !v.areNoHashes && len(s.versions) == 1 {
+	if len(s.versions) == 1 && !v.areNoHashes && v.showsNewVersions() {
 		shown += algo.Count(s.kept, func(version string) bool { return version == s.versions[0] })
 	}
 	allGetOne := len(s.versions) == 1 && (shown == s.writes || v.areHashes)
 	return s.writes+algo.OneIf(isInitial) > 1 && !allGetOne
+}
+
+// showsNewVersions reports whether some write shows another version than the one that it expected. A condition that
+// names no version, such as null or -1, does not count, and is dropped so that it is looked at only once.
+func (v *versionedValues) showsNewVersions() bool {
+	for len(v.replaced) > 0 && v.values[v.replaced[0]] == nil {
+		v.replaced = v.replaced[1:]
+	}
+	return len(v.replaced) > 0
 }
 
 // CheckVersions returns an error if a condition in one of several tables is ambiguous, given the rows of all.

@@ -170,6 +170,7 @@ func TestVersionsThatComeBack(t *testing.T) {
 		{"a write of another value repeats it", one, start + "put,x,off,b2e,b2e,ok,4,5\n", advice},
 		{"all writes repeat their conditions", one, echoes, advice},
 		{"the same after a condition of null", one, strings.Replace(echoes, "b2e,,", "b2e,null,", 1), advice},
+		{"the same after an expression", one, strings.Replace(echoes, "b2e,,", "b2e,attribute_not_exists(k),", 1), advice},
 		{"the same in quotes", one, strings.Replace(echoes, "b2e,b2e", "b2e,'b2e'", 1), advice},
 		{"a write keeps it, but another key shows that they are no hashes", one,
 			start + "put,x,on,b2e,b2e,ok,4,5\nput,y,z,c3,,ok,7,8\nput,y,z,d4,,ok,9,9\n", "give each write a different value"},

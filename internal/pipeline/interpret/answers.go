@@ -95,6 +95,22 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 	return remarks, nil
 }
 
+// checkAppliedAnswers validates the statements that convert has applied to h. It refuses to apply one again from the
+// flag --answer, if that would take the booleans which it has produced for old values.
+func checkAppliedAnswers(h *history.Raw, flag string) error {
+	applied, err := guessed.ParseAnswers(h.Header.AppliedAnswers)
+	if err != nil {
+		return &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
+	}
+	ofFlag, _ := guessed.ParseAnswers(flag) // Options has validated it
+	for _, s := range ofFlag {
+		if s.Meaning == guessed.Old && slices.Contains(applied, s) {
+			return &history.Error{Path: h.Path, Msg: fmt.Sprintf("--answer: convert has applied %s already; leave it out", s)}
+		}
+	}
+	return nil
+}
+
 // applyToOperation rewrites operation i by the statements about its name. It returns the one that applied, or nil.
 func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *guessed.Statement, err error) {
 	op := h.Op(i)

@@ -122,17 +122,6 @@ func (input *Input) StatedAnswers(o *settings.Options) reading.Answers {
 	return algo.AppendNew(stated, applied...)
 }
 
-// answersToApply returns the statements of --answer and of the header. It leaves out those of the flag that convert has
-// applied already, since a second time they might change a result again. Merged files may each have had others.
-func (input *Input) answersToApply(o *settings.Options) string {
-	if input.Claim.AppliedAnswers == "" || len(o.Together) > 0 {
-		return reading.Join(o.Answers, input.Claim.Answers)
-	}
-	ofFlag, _ := reading.ParseAnswers(o.Answers) // both have been validated
-	applied, _ := reading.ParseAnswers(input.Claim.AppliedAnswers)
-	return reading.Join(phrase.Join(algo.Minus(ofFlag, applied), ",", reading.Statement.String), input.Claim.Answers)
-}
-
 // StatesNilRead reports whether the user or the file has said what a read of null means.
 func (input *Input) StatesNilRead(o *settings.Options) bool {
 	return o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed

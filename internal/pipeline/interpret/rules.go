@@ -57,10 +57,10 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	if o.Unfinished && h.Header.PendingExpires > 0 {
 		inflight.ExemptOpenCalls(h)
 	}
-	if _, err := guessed.ParseAnswers(h.Header.AppliedAnswers); err != nil {
-		return nil, &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
+	if err := checkAppliedAnswers(h, o.Answers); err != nil {
+		return nil, err
 	}
-	input.Answers = input.answersToApply(o)
+	input.Answers = guessed.Join(o.Answers, h.Header.Answers)
 	remarks, err := applyAnswers(h, input.Answers)
 	if err != nil {
 		return nil, err

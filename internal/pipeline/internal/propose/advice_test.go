@@ -254,6 +254,9 @@ func TestWhatMessagesSay(t *testing.T) {
 			"missing"},
 		{"a doubt that does not matter here", "batch,client,op,value,start,end\n5,1,put,7,1,2\n5,2,get,7,3,4\n", "",
 			"might for another file: it cannot tell what batch means", "cannot propose"},
+		{"a name to skip is kept", zero + ",-,,,\n", "skip=-", "skip=|-", "cannot propose"},
+		{"a status that comes with values", "op,value,status,start,end\nget,,SERVED,0,1\nput,7,200,2,3\nput,8,200,4,5\n" +
+			"get,8,200,6,7\nget,7,SERVED,8,9\n", "--init=null", "ok.get=SERVED", "pinyon check"},
 		{"only the values are given", zero, "in=value out=value", "pinyon check", "cannot propose"},
 		{"clients without a known name", "rig,slot,op,value,start,end\n1,1,put,7,1,2\n", "--level=sequential",
 			"join two columns", "pinyon check"},

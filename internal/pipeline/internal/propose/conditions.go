@@ -31,9 +31,7 @@ func (t *table) findConditions() error {
 		positions := algo.Filter(t.free(op), func(c string) bool { return isPositional(c) && !isResult(c) })
 		hasExtraArgument := op.is("cas replace") && len(positions) == 2 ||
 			op.is("compare-and-delete delete") && len(positions) == 1
-		isCondition := func(c string) bool {
-			return under(c, conditionWords) || named(c, "base parent") && named(c, versionWords+" "+digestWords)
-		}
+		isCondition := func(c string) bool { return under(c, conditionWords) }
 		condition := t.pickFor(op, "if", wanted{
 			orElse: func(c string) bool {
 				// Other names are conditions only in a request, or in an operation that must have one.

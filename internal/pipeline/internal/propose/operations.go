@@ -59,16 +59,12 @@ func (t *table) skipOtherRows() error {
 		remark(&t.out.Notes, "The empty skip= leaves out the rows that name no operation, as on line %v. Use it only if none "+
 			"of them is an operation in another notation.",
 			others[0].line)
-		// To the reader, a placeholder such as - is a name.
-		skipped := algo.AppendNew([]string{""}, t.stated.words("skip")...)
-		for _, column := range names {
-			skipped = algo.AppendNew(skipped, algo.Map(others, func(r *row) string { return r.text(column) })...)
-		}
-		t.assignWords("skip", skipped...)
-		for _, column := range t.freeInAll() { // one such as type may say no more than that a row is an operation
+		t.assignWords("skip", algo.AppendNew([]string{""}, t.stated.words("skip")...)...)
+		for _, column := range t.freeInAll() { // the type of a row may say only that it is an operation
 			own := texts(operations, column)
 			marksOperations := len(own) == 1 && isFull(t.rows, column) && overlap(own, texts(others, column)) == 0
-			if marksOperations && named(column, "type kind") && !slices.Contains(names, column) {
+			isType := (column == "type" || column == "kind") && !slices.Contains(names, column)
+			if marksOperations && isType && guessWord(own[0]) == history.WordOther {
 				t.taken[column] = true
 			}
 		}

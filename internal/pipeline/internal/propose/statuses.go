@@ -246,6 +246,10 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 	hasCondition := op.is(askingVerbs+" release insert") || r.in("if") != ""
 	isProse := len(logtext.Words(text)) > 2 && !logtext.HasWord(text, answerHints)
 	mayBeAnswer := !looksLikeError(text) || !isProse && (hasCondition || strongest != notOK)
+	hasStatusAndValue := func(other *row) bool {
+		hasStatus := func(column string) bool { return other.text(column) == text }
+		return other.in("out") != "" && slices.ContainsFunc(op.columns["outcome"], hasStatus)
+	}
 	// An error may or may not have had an effect, or it may be the store's answer.
 	readings := []signal{indefinite, failed}
 	if op.is("get peek exists contains members list") {
@@ -266,8 +270,8 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 		return append([]signal{no}, algo.Filter(readings, func(s signal) bool { return s != no })...)
 	case strongest == notOK, strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return readings
-	// To call a read without a value a success would say that it found nothing, which is false of a 304.
-	case strongest == unfamiliar && op.is("get") && r.in("out") == "" && mayBeAnswer:
+	// To call reads without a value successes would say that they found nothing, which is false of a 304.
+	case strongest == unfamiliar && op.is("get") && mayBeAnswer && !slices.ContainsFunc(op.rows, hasStatusAndValue):
 		return readings
 	case strongest == unfamiliar:
 		return append(readings, answered)

@@ -329,7 +329,10 @@ func (t *table) findAmountAndCount(op *operation) {
 	if count != "" {
 		role = "in"
 	}
-	other := t.pick(t.free(op), wanted{name: role + "." + op.name, words: valueWords + " count counter total balance", must: isCount})
+	other := t.pick(t.free(op), wanted{
+		name: role + "." + op.name, words: valueWords + " count counter", must: isCount,
+		orElse: func(c string) bool { return c == "total" || c == "balance" }, // but not total_ms
+	})
 	if other != "" && amount == "" && count == "" && op.sends(other) &&
 		t.choose(fmt.Sprintf("Is %s the amount of %s, or the count that it returned?", other, op.name),
 			inMap("in."+op.name, other), inMap("out."+op.name, other)) == 0 {
