@@ -31,6 +31,8 @@ type versionedValues struct {
 	areReadsFresh bool
 	// areHashes says that the mapping has versions=hashes, and areNoHashes that some value has two versions.
 	areHashes, areNoHashes, isInitialUnknown bool
+	// cameBack says that two writes of one value show their versions. Unless areNoHashes, those are the same.
+	cameBack bool
 	// replaced has the conditions of the successful writes that show some other version.
 	replaced []keyAnd
 	// startAtZero says that 0 is a real version, as in ZooKeeper. Other stores take it for an absent key.
@@ -46,6 +48,13 @@ func (r *tableReader) operationOf(row *tableRow) string {
 // isAnswered reports whether the status of a row, if it has one, is neither a failure nor a timeout.
 func (d *deriver) isAnswered(row *tableRow) bool {
 	return cmp.Or(d.m.outcomeWord(row.derived.cell("outcome").text), "ok") == "ok"
+}
+
+// hasReturned reports whether a row is answered, and has the time of its return or a latency.
+func (d *deriver) hasReturned(row *tableRow) bool {
+	_, hasReturn, _ := d.time(row, "return")
+	_, hasLatency, _ := d.time(row, "took")
+	return d.isAnswered(row) && (hasReturn || hasLatency)
 }
 
 // hadNoEffect reports whether a write certainly changed nothing.
@@ -90,12 +99,12 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	condition, _ := d.get(row, "if")
 	expected := logtext.Unquote(condition.text)
 	if isWrite && expected == logtext.Unquote(version.text) {
-		if d.isAnswered(row) {
+		if d.hasReturned(row) {
 			stored.kept = append(stored.kept, expected)
 		}
 		return nil
 	}
-	if isWrite && expected != "" && d.isAnswered(row) {
+	if isWrite && expected != "" && d.hasReturned(row) {
 		known.replaced = append(known.replaced, keyAnd{key.v.Label(), expected})
 	}
 	ofVersion := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
@@ -105,6 +114,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 		stored.versions = algo.AppendNew(stored.versions, ofVersion.text)
 	}
 	stored.shown += algo.OneIf(isWrite)
+	known.cameBack = known.cameBack || stored.shown > 1
 	known.areNoHashes = known.areNoHashes || len(stored.versions) > 1
 	return nil
 }

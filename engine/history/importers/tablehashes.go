@@ -52,7 +52,8 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
 	shown := s.shown
-	if len(s.versions) == 1 && !v.areNoHashes && v.showsNewVersions() {
+	// Such a write has kept its version only if the versions behave like hashes, and writes log the new one.
+	if len(s.versions) == 1 && v.cameBack && !v.areNoHashes && v.showsNewVersions() {
 		shown += algo.Count(s.kept, func(version string) bool { return version == s.versions[0] })
 	}
 	allGetOne := len(s.versions) == 1 && (shown == s.writes || v.areHashes)

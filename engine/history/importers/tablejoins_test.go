@@ -155,7 +155,8 @@ func TestVersionsThatComeBack(t *testing.T) {
 	const (
 		start    = "op,k,v,tag,if,st,s,e\nput,x,off,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
 		initial  = "op,k,v,tag,if,st,s,e\nget,x,first,a1f,,ok,0,1\nput,x,on,b2e,a1f,ok,2,3\n"
-		echoes   = "op,k,v,tag,if,st,s,e\nput,x,on,b2e,,ok,2,3\nput,x,on,b2e,b2e,ok,4,5\n"
+		echoes   = "op,k,v,tag,if,st,s,e\nput,x,on,b2e,,ok,0,1\nput,x,on,b2e,,ok,2,3\nput,x,on,b2e,b2e,ok,4,5\n"
+		keeps    = "put,x,off,a1f,a1f,ok,6,7\n"
 		back     = "put,x,off,a1f,b2e,ok,4,5\n"
 		timeout  = "put,x,off,,,timeout,6,\n"
 		expected = `cas x(["off","on"])`
@@ -165,15 +166,17 @@ func TestVersionsThatComeBack(t *testing.T) {
 	const one = "version=tag,if=if"
 	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,refused=412,invoke=s,return=e", []tableCase{
 		{"every write shows it", one, start + back, expected},
-		{"a write keeps it", one, start + "put,x,on,b2e,b2e,ok,4,5\n", `cas x(["on","on"])`},
-		{"a write that timed out repeats its condition", one, start + "put,x,on,b2e,b2e,timeout,4,\n", advice},
-		{"a write of another value repeats it", one, start + "put,x,off,b2e,b2e,ok,4,5\n", advice},
+		{"a write keeps it", one, start + back + keeps, `cas x(["off","off"])`},
+		{"the same, but they may be counts", one, start + "put,x,on,b2e,b2e,ok,4,5\n", advice},
+		{"a write without a return repeats its condition", one, start + back + "put,x,off,a1f,a1f,,6,\n", advice},
+		{"a write that timed out repeats its condition", one, start + back + "put,x,off,a1f,a1f,timeout,6,7\n", advice},
+		{"a write of another value repeats it", one, start + back + "put,x,on,a1f,a1f,ok,6,7\n", advice},
 		{"all writes repeat their conditions", one, echoes, advice},
 		{"the same after a condition of null", one, strings.Replace(echoes, "b2e,,", "b2e,null,", 1), advice},
 		{"the same after an expression", one, strings.Replace(echoes, "b2e,,", "b2e,attribute_not_exists(k),", 1), advice},
 		{"the same in quotes", one, strings.Replace(echoes, "b2e,b2e", "b2e,'b2e'", 1), advice},
 		{"a write keeps it, but another key shows that they are no hashes", one,
-			start + "put,x,on,b2e,b2e,ok,4,5\nput,y,z,c3,,ok,7,8\nput,y,z,d4,,ok,9,9\n", "give each write a different value"},
+			start + back + keeps + "put,y,z,c3,,ok,7,8\nput,y,z,d4,,ok,9,9\n", "give each write a different value"},
 		{"all repeat them after a creation", one, strings.Replace(echoes, "b2e,,", "b2e,0,", 1), advice},
 		{"all repeat them, and the user's word", one + ",versions=hashes", echoes, `cas x(["on","on"])`},
 		{"a write that was repeated", one, start + "put,y,z,c3,,ok,4,4\nput,y,z,c3,,ok,5,5\n" + timeout, advice},

@@ -96,15 +96,24 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 }
 
 // checkAppliedAnswers validates the statements that convert has applied to h. It refuses to apply one again from the
-// flag --answer, if that would take the booleans which it has produced for old values.
+// flag --answer, if that would change a result which they have produced, as with true=refused or *=old.
 func checkAppliedAnswers(h *history.Raw, flag string) error {
 	applied, err := guessed.ParseAnswers(h.Header.AppliedAnswers)
 	if err != nil {
 		return &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
 	}
 	ofFlag, _ := guessed.ParseAnswers(flag) // Options has validated it
-	for _, s := range ofFlag {
-		if s.Meaning == guessed.Old && slices.Contains(applied, s) {
+	for _, done := range applied {
+		produced := done.Replacement
+		if done.Meaning == guessed.Old {
+			produced = history.True
+		}
+		s := applied.About(done.Operation).For(produced)
+		again := ofFlag.About(done.Operation).For(produced)
+		if produced == history.Absent || s == nil || again == nil || s.Meaning != again.Meaning {
+			continue
+		}
+		if s.Meaning == guessed.Old || cmp.Or(s.Replacement, produced) != produced {
 			return &history.Error{Path: h.Path, Msg: fmt.Sprintf("--answer: convert has applied %s already; leave it out", s)}
 		}
 	}
