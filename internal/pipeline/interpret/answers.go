@@ -103,18 +103,22 @@ func checkAppliedAnswers(h *history.Raw, flag string) error {
 		return &history.Error{Path: h.Path, Msg: `header: "applied_answers": ` + err.Error()}
 	}
 	ofFlag, _ := guessed.ParseAnswers(flag) // Options has validated it
-	for _, done := range applied {
-		produced := done.Replacement
-		if done.Meaning == guessed.Old {
-			produced = history.True
-		}
-		s := applied.About(done.Operation).For(produced)
-		again := ofFlag.About(done.Operation).For(produced)
-		if produced == history.Absent || s == nil || again == nil || s.Meaning != again.Meaning {
-			continue
-		}
-		if s.Meaning == guessed.Old || cmp.Or(s.Replacement, produced) != produced {
-			return &history.Error{Path: h.Path, Msg: fmt.Sprintf("--answer: convert has applied %s already; leave it out", s)}
+	if applied == nil || ofFlag == nil {
+		return nil
+	}
+	for _, f := range h.OperationNames() {
+		for _, done := range applied.About(f) {
+			produced := done.Replacement
+			if done.Meaning == guessed.Old {
+				produced = history.True
+			}
+			s := applied.About(f).For(produced)
+			again := ofFlag.About(f).For(produced)
+			isRepeated := produced != history.Absent && s != nil && again != nil && s.Meaning == again.Meaning
+			// A stated success that is then ignored has been ignored the first time too.
+			if isRepeated && s.Meaning != guessed.Value && s.Meaning != guessed.Ignored && s.Replacement != produced {
+				return &history.Error{Path: h.Path, Msg: fmt.Sprintf("--answer: convert has applied %s already; leave it out", s)}
+			}
 		}
 	}
 	return nil
