@@ -29,7 +29,6 @@ with --to edn. The new file's header records the model and the assumptions (the
 initial value, and the meaning of null reads, failed compare-and-sets and equal
 timestamps), so the new file gets the same verdict. It cannot record a warning
 about how FILE was read, so you must accept any such warning with --allow.
-Operations that --ignore names are gone from the new file, as if never made.
 
 The output replaces only an earlier output of this command. If its name ends in
 .gz, it is compressed.`,

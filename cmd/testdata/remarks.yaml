@@ -1014,6 +1014,11 @@ watches-unchecked:
     report/client-3/watch.json: |
       {"Request":{"Key":"a","Revision":3},"Responses":[{"IsProgressNotify":true,"Revision":3,"Time":50}]}
 
+write-ignored:
+  status: 65
+  script: convert-warnings
+  asserts: write-ignored
+
 write-untested:
   status: 3
   test: harness/internal/observer TestAWriteThatKeepsFailingIsNoPass

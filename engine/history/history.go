@@ -128,7 +128,7 @@ type Header struct {
 	// LacksVersions says that conditions on versions were turned into conditions on values. That was shown to be right
 	// only for the operations of this history, so others cannot be merged with it.
 	LacksVersions bool
-	// ConvertedFrom is the format of the original recording. Its conventions still apply, as that a table has no types.
+	// ConvertedFrom is the format of the original recording. The conventions of that format still apply.
 	ConvertedFrom string
 	// UnitAssumed says that the times had no unit in the table that this history was converted from.
 	UnitAssumed bool

@@ -33,7 +33,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}
-	if question := o.Policy().Ask(explain.LostInConversion(input)); question != nil {
+	if question := o.Policy().Ask(explain.LostInConversion(input, &o)); question != nil {
 		return nil, nil, errs.Classify(errs.Malformedf(
 			"%s: a check of this file may warn as follows, but one of the converted history could not:\n  %w",
 			o.Title(path), question))

@@ -46,6 +46,8 @@ var (
 		"An empty `skip=` left out lines of a table, and the verdict assumes that none of them is an operation.")
 	TitleSkipped = ambiguity("title-skipped", AnyVerdict, AnyWindow,
 		"Text above the header of a table was left out, and may be an operation.")
+	WriteIgnored = ambiguity("write-ignored", Violations, LastWindow,
+		"`convert --ignore` would leave out a write, so that a check of its output could blame the reads that saw it.")
 	RestsOnIgnored = caution("rests-on-ignored", Violations, LastWindow,
 		"`--ignore` left out an operation that no model knows, and the violation assumes that it changed nothing.")
 	WatchesUnchecked = unchecked("watches-unchecked", AnyVerdict, AnyWindow,

@@ -170,7 +170,7 @@ var tableRefusals = []struct{ mapping, text, want string }{
 	{"f=f,invoke=i,return=r,outcome=o", lines("f,i,r,o", "inc,1,2,maybe"), "-:2:9: maybe is not an outcome; map it with ok= if the store answered, refused= if its answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked (mapping outcome=o)"},
 	{"f=f,invoke=i,return=r,outcome=o", lines("f,i,r,o", "inc,1,,ok"), "-:2: the operation is ok, but has no return time (mapping return=r)"},
 	{"f=f,invoke=i,return=r", lines("f,i,r", ",1,2"), "-:2: the row names no operation; if such rows are other messages of the log, leave them out with an empty skip= in the mapping (mapping f=f)"},
-	{"f=f,invoke=i,return=r", lines("f,i,r", "inc,,2"), "-:2: the operation has no invoke time; if such rows are no operations, leave them out by their " +
+	{"f=f,invoke=i,return=r", lines("f,i,r", "inc,,2"), "-:2: the operation has no invoke time; if such rows are not operations, leave them out by their " +
 		"name, with skip=NAME in the mapping (mapping invoke=i)"},
 	{"f=f,invoke=i,return=r", lines("f,i,r", "inc,1,2,3"), "-:2: the row has 4 cells, but the header has 3; quote cells that contain the separator"},
 	{"f=f,invoke=i,return=r", lines("f,i,r", `"inc,1,2`), "-:2:10: extraneous or missing \" in quoted-field"},

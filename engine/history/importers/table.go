@@ -630,7 +630,7 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 	}
 	if !has[0] {
 		return 0, 0, false, r.fail(cell{line: int(row.line)}, "invoke", "the operation has no invoke time; if such rows "+
-			"are no operations, leave them out by their name, with skip=NAME in the mapping")
+			"are not operations, leave them out by their name, with skip=NAME in the mapping")
 	}
 	return at[0], at[1], has[1], nil
 }

@@ -52,7 +52,7 @@ func (v *versionedValues) isAmbiguous(key string, s *storedValue) bool {
 		isInitial = isReadEarly || len(s.versions) > 1 || !isReadTooLate
 	}
 	shown := s.shown
-	// Such a write has kept its version only if the versions behave like hashes, and writes log the new one.
+	// A write in s.kept counts only if the versions behave like hashes, and other writes log their new version.
 	if len(s.versions) == 1 && v.cameBack && !v.areNoHashes && v.showsNewVersions() {
 		shown += algo.Count(s.kept, func(version string) bool { return version == s.versions[0] })
 	}

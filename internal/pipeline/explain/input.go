@@ -73,7 +73,7 @@ func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Opt
 	settled.Model = h.Model
 	hasLimit := o.MeasuresTime() || settled.MeasuresTime() || h.PendingExpires > 0 ||
 		r.Report.Subject.View.Clock().MaxSkew() > 0
-	// Nanoseconds are the smallest unit, so what exceeds a limit does so in any other. But a lease may also end too soon.
+	// Nanoseconds are the smallest unit, so what exceeds a limit does so in any other. A lease, though, would end sooner.
 	if o.MeasuresExactTime() || settled.MeasuresExactTime() || hasLimit && r.Report.Verdict.Kind != spec.Violation {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
 			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
@@ -83,7 +83,7 @@ func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Opt
 
 // LostInConversion returns the warnings that a check of the input may give, but a check of its operations, once they
 // have been written to another file, no longer could.
-func LostInConversion(input *interpret.Input) spec.Remarks {
+func LostInConversion(input *interpret.Input, o *settings.Options) spec.Remarks {
 	doubts := input.RetryDoubts
 	doubts.Unlimited = "" // a joined request still shows that
 	warnings := append(ImportWarnings(input.Imported), warningsOfDoubts(doubts)...)
@@ -93,6 +93,13 @@ func LostInConversion(input *interpret.Input) spec.Remarks {
 	}
 	if discarded := input.AnswerRemarks.Unchecked; len(discarded) > 0 {
 		warnings = append(warnings, reconsider.WarningOfUnchecked(discarded))
+	}
+	for _, write := range input.IgnoredWrites(o.Definitions.Model) {
+		if !write.IsUnknown && len(write.Keys) > 0 {
+			warnings = append(warnings, remark.WriteIgnored.Warning("a write was ignored", "--ignore leaves out "+
+				phrase.Printable(write.F)+", which may have changed the data that the other calls saw; give --ignore to "+
+				"pinyon check instead"))
+		}
 	}
 	return warnings
 }

@@ -92,8 +92,8 @@ func (input *Input) Notices() []string {
 	return list
 }
 
-// RecordAssumptions completes the header of a history that is to be converted. It then tells what Pinyon assumed from
-// what somebody stated, so that a check of the new file doubts all that a check of the original would.
+// RecordAssumptions completes the header of a history that is to be converted. It marks the rules that Pinyon only
+// assumed, so that a check of the new file has the same doubts as a check of the original.
 func (input *Input) RecordAssumptions(o *settings.Options) {
 	header := &input.Raw.Header
 	header.ConvertedFrom = input.Raw.Format

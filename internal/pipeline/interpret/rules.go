@@ -45,7 +45,7 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 		h.Header.Model = definitions.HeaderModel(o.Model)
 	}
 	// In a set, a read of nil may mean "empty". If nobody chose the rule, such a model is left to decide.
-	h.Header.NilReadAssumed = o.NilRead == "" && input.nilMayBeEmptySet(o)
+	h.Header.NilReadAssumed = input.nilMayBeEmptySet(o)
 	if h.Header.InitialUnknown && h.Header.Initial != history.Absent {
 		const msg = `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`
 		return nil, &history.Error{Path: h.Path, Msg: msg}
@@ -299,9 +299,7 @@ func (input *Input) DropRefusals(level consistency.Level, o *settings.Options) (
 // with such a read: it has an operation that adds an element, and a completed operation that returned nil.
 func (input *Input) nilMayBeEmptySet(o *settings.Options) bool {
 	h := input.Raw
-	// The rule was chosen if the file's own header states it, unless that header marks it as a default too, as a
-	// converted history does.
-	if h.Header.NilRead != "unknown" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed {
+	if h.Header.NilRead != "unknown" || input.StatesNilRead(o) {
 		return false
 	}
 	// An error in the definitions is left for the check to report.

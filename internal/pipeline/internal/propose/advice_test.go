@@ -474,7 +474,7 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 	)
 	for _, c := range []struct{ log, flag, want string }{
 		{trials, "", "Which column has the value of put? Either in.put=version in --map, or in.put=trial"},
-		{trials, "hint.version=version", "Either in.put=trial in --map (with which no read is stale), or in.put=version"},
+		{trials, "hint.version=version", "Either in.put=trial in --map (but the number of a trial would hide stale reads), or in.put=version"},
 		{strings.Replace(trials, "version", "index", 1), "unused=index", "or in.put=index"},
 		{trials + "3,w,put,k,103,28,40\n3,r,get,k,103,50,55\n", "hint.version=version", "or in.put=version"},
 		{ownKeys, "hint.version=version", "no column seems to hold the value"},

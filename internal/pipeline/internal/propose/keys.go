@@ -112,8 +112,8 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 	return key
 }
 
-// mayNameServer reports whether a column is called a server, or reads and writes never have the same text in it, as where
-// it tells a primary from its replicas. With such a column in the key, no read could see a write.
+// mayNameServer reports whether a column is named like a server, or has different texts in reads and in writes, as with
+// a primary and its replicas. If the latter kind were in the key, no read could see a write.
 func (t *table) mayNameServer(column string) bool {
 	written := texts(t.rowsOf(storingVerbs), column)
 	read := texts(t.rowsOf(readingVerbs), column)

@@ -160,7 +160,7 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 	}
 	answers := phrase.Each(columns, func(c string) string {
 		if t.mirrorsWrites(c) {
-			return inMap(name, c) + " (with which no read is stale)"
+			return inMap(name, c) + " (but the number of a trial would hide stale reads)"
 		}
 		return inMap(name, c)
 	})

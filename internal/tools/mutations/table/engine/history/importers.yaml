@@ -510,3 +510,21 @@
   old: 'r.rep.warnOfTitles(r.src)'
   new: ''
   test: TestLinesAboveAHeader
+
+- rule: A write keeps its version only if some version has come back.
+  file: tablehashes.go
+  old: ' && v.cameBack'
+  new: ''
+  test: TestVersionsThatComeBack
+
+- rule: A write keeps its version only if other writes show new ones.
+  file: tablehashes.go
+  old: ' && v.showsNewVersions()'
+  new: ''
+  test: TestVersionsThatComeBack
+
+- rule: A write keeps its version only if it has returned.
+  file: tableconditions.go
+  old: '(hasReturn || hasLatency)'
+  new: '(true || hasReturn || hasLatency)'
+  test: TestVersionsThatComeBack

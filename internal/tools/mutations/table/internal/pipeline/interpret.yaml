@@ -18,3 +18,31 @@
   new: 'h.Header.UnitAssumed'
   test: TestScripts/convert-warnings
   package: cmd
+
+- rule: A converted history records that the meaning of nil was assumed.
+  file: input.go
+  old: '= !input.StatesNilRead(o)'
+  new: '= false'
+  test: TestScripts/convert-doubts
+  package: cmd
+
+- rule: A converted history records that the order of its lines was assumed.
+  file: input.go
+  old: '= o.Parse.Order == ""'
+  new: '= false'
+  test: TestScripts/convert-doubts
+  package: cmd
+
+- rule: A converted history keeps the conventions of its original.
+  file: rules.go
+  old: 'cmp.Or(h.Header.ConvertedFrom, h.Format)'
+  new: 'h.Format'
+  test: TestScripts/convert-doubts
+  package: cmd
+
+- rule: A converted history keeps the statements that its model may ignore.
+  file: input.go
+  old: 'algo.AppendNew(stated, applied...)'
+  new: 'algo.AppendNew(stated, applied[:0]...)'
+  test: TestScripts/convert-doubts
+  package: cmd
