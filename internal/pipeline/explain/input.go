@@ -60,10 +60,13 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 	r.Report.DropRemarks(func(n spec.Remark) bool { return remark.FileReading.Is(n) && slices.Contains(texts, n.Text) })
 }
 
-// warnOfAssumedUnit questions a verdict that depends on lengths of time, if the file's header says that their unit was
-// assumed. The other units can be tried only with the table itself.
+// warnOfAssumedUnit questions a verdict that depends on lengths of time, if their unit was assumed, and no other
+// could be tried. That needs the table itself, in a file that can be read again.
 func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Options) {
-	if !input.Claim.UnitAssumed {
+	readsTimes := r.Report.Subject.ReadsTimes
+	// For a table in a pipe, the importer has already warned if an option measures time.
+	isUntriedTable := input.Imported.BareTime.Text != "" && !o.TriesUnits && readsTimes && !o.Verifying
+	if !input.Claim.UnitAssumed && !isUntriedTable {
 		return
 	}
 	// The header may ask for a length of time too, with its level, model, oracle or limits.
@@ -74,10 +77,11 @@ func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Opt
 	hasLimit := o.MeasuresTime() || settled.MeasuresTime() || h.PendingExpires > 0 ||
 		r.Report.Subject.View.Clock().MaxSkew() > 0
 	// Nanoseconds are the smallest unit, so what exceeds a limit does so in any other. A lease, though, would end sooner.
-	if o.MeasuresExactTime() || settled.MeasuresExactTime() || hasLimit && r.Report.Verdict.Kind != spec.Violation {
+	isExact := readsTimes || o.MeasuresExactTime() || settled.MeasuresExactTime()
+	if isExact || hasLimit && r.Report.Verdict.Kind != spec.Violation {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
-			"this history was converted from a table whose times had no unit, and the verdict may depend on it. "+
-				"Pinyon assumed nanoseconds; convert the table again with unit= in --map"))
+			"this history comes from a table whose times had no unit, and the verdict may depend on it. "+
+				"Pinyon assumed nanoseconds; check or convert the table again with unit= in --map"))
 	}
 }
 

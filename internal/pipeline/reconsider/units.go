@@ -15,9 +15,11 @@ import (
 )
 
 // guessOfUnit returns the other units that the times may have. It has no alternatives if the unit cannot matter.
-func guessOfUnit(input *interpret.Input, o *settings.Options) (guess guessed.Guess) {
-	bare := input.Imported.BareTime
-	if bare.Text == "" || !bare.IsBesideUnits && !o.MeasuresTime() {
+func guessOfUnit(a answer) (guess guessed.Guess) {
+	o := a.Options
+	bare := a.Input.Imported.BareTime
+	// No option shows that a model measures time if the operations give the lengths, as with a time to live.
+	if bare.Text == "" || !bare.IsBesideUnits && !o.MeasuresTime() && !a.Subject.ReadsTimes {
 		return guess
 	}
 	choice := func(unit string) guessed.Choice {
@@ -47,7 +49,7 @@ func otherUnits(ctx context.Context, a answer) (changes []change) {
 	if !a.Options.TriesUnits || a.Input.TwoRuns != nil { // no unit lets a request run twice
 		return nil
 	}
-	guess := guessOfUnit(a.Input, a.Options)
+	guess := guessOfUnit(a)
 	for _, alternative := range guess.Alternatives {
 		c := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}, isUnit: true}.change(a)
 		c.edit = func(input *interpret.Input, o *settings.Options) error {

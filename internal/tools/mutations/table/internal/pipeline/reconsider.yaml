@@ -95,3 +95,10 @@
   new: 'Refuses(remark.InferredOracleUntested) && false'
   test: TestACompleteCheckKeepsItsGuessedOracle
   package: internal/pipeline
+
+- rule: Other units are tried if the model reads times.
+  file: units.go
+  old: ' && !a.Subject.ReadsTimes'
+  new: ''
+  test: TestScripts/convert-doubts
+  package: cmd

@@ -11,10 +11,3 @@
   new: 'if false && s.topic&t.takes == 0 &&'
   test: TestErrorsAreNeverAPass
   package: .
-
-- rule: A violation of a lease is in doubt if the unit of the times was assumed.
-  file: reading.go
-  old: 'return !o.Verifying && (hasDuration(o.Model) ||'
-  new: 'return !o.Verifying && (false ||'
-  test: TestScripts/convert-doubts
-  package: cmd
