@@ -68,21 +68,22 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// The conventions of another format may need the whole history, as to try the order of its times.
-func TestFollowWaitsForTheEndOfAConvertedFile(t *testing.T) {
-	for format, waits := range map[string]bool{"native": false, "chaos": true} {
+// If the order of the lines was assumed, that of the times must be tried too, which needs the whole history.
+func TestFollowWaitsForTheEndIfTheOrderWasAssumed(t *testing.T) {
+	events := followEvents(0, `"f":"read"`, `,"out":1,"hints":{"invoke_time":2,"return_time":3}`, 2, 3) +
+		followEvents(1, `"f":"write","in":1`, `,"hints":{"invoke_time":4,"return_time":5}`, 4, 5)
+	for field, waits := range map[string]bool{`"converted_from":"native"`: false, `"order_assumed":true`: true} {
 		synctest.Test(t, func(t *testing.T) {
 			stdin, w := io.Pipe()
 			go func() {
-				io.WriteString(w, strings.Replace(followHeader, "}", `,"converted_from":"`+format+`"}`, 1))
-				io.WriteString(w, followEvents(0, `"f":"read"`, `,"out":1`, 2, 3)+followEvents(1, `"f":"write","in":1`, "", 4, 5))
+				io.WriteString(w, strings.Replace(followHeader, "}", ","+field+"}", 1)+events)
 				time.Sleep(time.Minute)
 				w.Close()
 			}()
 			start := time.Now()
 			r, _ := pinyon.Follow(t.Context(), "-", allowing(pinyon.Options{Stdin: stdin}), nil)
 			if r.Kind != pinyon.Violation || time.Since(start) >= time.Minute != waits {
-				t.Errorf("%s, after %v: %v", format, time.Since(start), r)
+				t.Errorf("%s, after %v: %v", field, time.Since(start), r)
 			}
 			time.Sleep(time.Minute)
 		})

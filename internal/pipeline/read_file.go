@@ -35,7 +35,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	}
 	if question := o.Policy().Ask(explain.LostInConversion(input, &o)); question != nil {
 		return nil, nil, errs.Classify(errs.Malformedf(
-			"%s: a check of this file may warn as follows, but one of the converted history could not:\n  %w",
+			"%s: a check of the converted history would not know of these doubts:\n  %w",
 			o.Title(path), question))
 	}
 	input.RecordAssumptions(&o)

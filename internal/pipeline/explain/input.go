@@ -64,8 +64,10 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 // could be tried. That needs the table itself, in a file that can be read again.
 func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Options) {
 	readsTimes := r.Report.Subject.ReadsTimes
-	// For a table in a pipe, the importer has already warned if an option measures time.
-	isUntriedTable := input.Imported.BareTime.Text != "" && !o.TriesUnits && readsTimes && !o.Verifying
+	isViolation := r.Report.Verdict.Kind == spec.Violation
+	// For a table in a pipe, the importer has already questioned a pass if an option measures time.
+	isInPipe := input.Imported.BareTime.Text != "" && !o.TriesUnits && !o.Verifying
+	isUntriedTable := isInPipe && readsTimes && (isViolation || !o.MeasuresTime())
 	if !input.Claim.UnitAssumed && !isUntriedTable {
 		return
 	}
@@ -78,7 +80,7 @@ func warnOfAssumedUnit(r *decide.Result, input *interpret.Input, o *settings.Opt
 		r.Report.Subject.View.Clock().MaxSkew() > 0
 	// Nanoseconds are the smallest unit, so what exceeds a limit does so in any other. A lease, though, would end sooner.
 	isExact := readsTimes || o.MeasuresExactTime() || settled.MeasuresExactTime()
-	if isExact || hasLimit && r.Report.Verdict.Kind != spec.Violation {
+	if isExact || hasLimit && !isViolation {
 		r.Warn(remark.UnitUntried.Warning("the unit of the times was assumed",
 			"this history comes from a table whose times had no unit, and the verdict may depend on it. "+
 				"Pinyon assumed nanoseconds; check or convert the table again with unit= in --map"))
@@ -98,7 +100,11 @@ func LostInConversion(input *interpret.Input, o *settings.Options) spec.Remarks 
 	if discarded := input.AnswerRemarks.Unchecked; len(discarded) > 0 {
 		warnings = append(warnings, reconsider.WarningOfUnchecked(discarded))
 	}
-	for _, write := range input.IgnoredWrites(o.Definitions.Model) {
+	if len(o.Ignore) == 0 {
+		return warnings
+	}
+	named, _ := o.Resolve(&input.Raw.About) // without a model, the built-in ones tell what a write is
+	for _, write := range input.IgnoredWrites(named.Model) {
 		if !write.IsUnknown && len(write.Keys) > 0 {
 			warnings = append(warnings, remark.WriteIgnored.Warning("a write was ignored", "--ignore leaves out "+
 				phrase.Printable(write.F)+", which may have changed the data that the other calls saw; give --ignore to "+

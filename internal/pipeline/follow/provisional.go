@@ -42,7 +42,8 @@ func whyReadingMayChange(r *pipeline.Result) string {
 		return "it depends on what some results mean (try --answer)"
 	case r.Inferred: // nobody named the model
 		return "later operations may need a different model than " + model.Name + " (try --model)"
-	case r.Report.Format != "native" || isFromOtherFormat(&r.Report.Raw.Header):
+	// Header.Completions marks a native file that was converted from Jepsen's format, and keeps its conventions.
+	case r.Report.Format != "native" || r.Report.Raw.Header.Completions != "" || r.Report.Raw.Order == history.ByLine:
 		return "this format is interpreted as a whole"
 	case model.Traits.NeedsWhole:
 		return model.Name + " needs the whole history"
@@ -96,9 +97,4 @@ func mayReorderWrites(s *spec.Subject) bool {
 		}
 	}
 	return false
-}
-
-// isFromOtherFormat reports whether a native file was converted from another format, and so keeps its conventions.
-func isFromOtherFormat(header *history.Header) bool {
-	return header.Completions != "" || header.ConvertedFrom != "" && header.ConvertedFrom != "native"
 }

@@ -121,8 +121,10 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	}
 	for i, t := range tails {
 		header := strings.TrimPrefix(headers[i], "\uFEFF") // a byte order mark
+		// Completions is set in a file that was converted from Jepsen's format, whose results are interpreted together.
+		// Under OrderAssumed, the whole history must also be checked in the order of its times.
 		h, err := history.ParseNative(ctx, t.path, header)
-		if err != nil || header == "" || isFromOtherFormat(&h.Header) {
+		if err != nil || header == "" || h.Header.Completions != "" || h.Header.OrderAssumed {
 			return nil, errNotNative
 		}
 		if reading.Rewrites(f.userOptions.Answers) || reading.Rewrites(h.Header.Answers) {

@@ -111,17 +111,30 @@ func checkAppliedAnswers(h *history.Raw, flag string) error {
 			produced := done.Replacement
 			if done.Meaning == guessed.Old {
 				produced = history.True
+			} else if done.Part != "" {
+				produced = firstCompoundResult(h, f)
 			}
 			s := applied.About(f).For(produced)
 			again := ofFlag.About(f).For(produced)
 			isRepeated := produced != history.Absent && s != nil && again != nil && s.Meaning == again.Meaning
 			// A stated success that is then ignored has been ignored the first time too.
-			if isRepeated && s.Meaning != guessed.Value && s.Meaning != guessed.Ignored && s.Replacement != produced {
+			wasIgnored := isRepeated && s.Meaning == guessed.Ignored && done.Meaning == guessed.OK
+			if isRepeated && !wasIgnored && s.Meaning != guessed.Value && s.Replacement != produced {
 				return &history.Error{Path: h.Path, Msg: fmt.Sprintf("--answer: convert has applied %s already; leave it out", s)}
 			}
 		}
 	}
 	return nil
+}
+
+// firstCompoundResult returns a result of the operation f from which a path could select a part, or Absent.
+func firstCompoundResult(h *history.Raw, f string) history.Value {
+	for i := range h.Len() {
+		if h.F(i) == f && guessed.IsCompound(h.Out(i)) {
+			return h.Out(i)
+		}
+	}
+	return history.Absent
 }
 
 // applyToOperation rewrites operation i by the statements about its name. It returns the one that applied, or nil.
