@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -46,7 +47,8 @@ func (r *Replay) Named() *story.Story {
 	}
 	e := r.Explorer
 	base := e.Core
-	linearization := r.prefix() // r.Order, without the operations at its end that only overlap the culprit
+	// The prefix is r.Order, without the operations at its end that only overlap the culprit.
+	linearization := r.withSourceLast(r.prefix())
 	why := r.whyAfter(linearization)
 	kept := opset.Union([]int32{r.Culprit}, ownAcquire(e, r.Culprit))
 	// The same reason holds in the initial state, so trimming could remove everything. Keep the operation that
@@ -80,6 +82,41 @@ func (r *Replay) Named() *story.Story {
 	s.About = reason
 	refuse(s, linearization, wording.Clip(reason, 8*wording.MaxQuoted))
 	return s
+}
+
+// withSourceLast reorders a linearization, so that its last update is one that wrote what the culprit read. It returns
+// the linearization unchanged if hard order or the model forbids that.
+//
+// The engine puts concurrent updates in an arbitrary order, and the model's reason depends on it. Let "put 2" and
+// "put 3" overlap, and let a get return 2 after it has expired. If "put 3" comes last, the model calls the get stale,
+// although nothing says that 2 was overwritten. Only the other order shows what is wrong with it.
+func (r *Replay) withSourceLast(linearization []int32) []int32 {
+	e := r.Explorer
+	seen := e.Seen(r.Culprit)
+	if e.IsUpdate(r.Culprit) || seen == history.Absent {
+		return linearization
+	}
+	sources := algo.Filter(linearization, func(u int32) bool {
+		return e.IsUpdate(u) && slices.Contains(scope.Atoms(e.Input(u)), seen)
+	})
+	for _, source := range slices.Backward(opset.Last(sources, cores.MaxOps)) {
+		at := slices.Index(linearization, source)
+		before := slices.Clone(linearization[:at])
+		after := []int32{source} // with the other reads of its value, and whatever must follow any of these
+		for _, y := range linearization[at+1:] {
+			isTied := slices.ContainsFunc(after, func(x int32) bool { return e.Precedes(x, y) })
+			if isTied || e.Seen(y) == seen && !e.IsUpdate(y) {
+				after = append(after, y)
+			} else {
+				before = append(before, y)
+			}
+		}
+		reordered := append(before, after...)
+		if !slices.ContainsFunc(after[1:], e.IsUpdate) && r.whyAfter(reordered) != "" {
+			return reordered
+		}
+	}
+	return linearization
 }
 
 // ownAcquire returns the last successful acquire in the core that the client of x called before x, as a list of at
