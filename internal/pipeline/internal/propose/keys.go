@@ -112,6 +112,33 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 	return key
 }
 
+// doubtSharedKeys notes that the column which was taken for the client may also be a part of the key. That is so if it
+// is named like a database or a tenant, unless a read shows that the keys are shared.
+func (t *table) doubtSharedKeys() error {
+	reads := t.rowsOf(readingVerbs)
+	if t.family != keyValues || t.isSQL || t.stated.has("process") || t.stated.has("key") || len(reads) == 0 {
+		return nil
+	}
+	writesOf := map[[2]string][]*row{} // by key and value
+	for _, write := range t.rowsOf(storingVerbs) {
+		version := [2]string{write.key(), write.in("in")}
+		writesOf[version] = append(writesOf[version], write)
+	}
+	client, key := reads[0].op.columns["process"], reads[0].op.columns["key"]
+	for _, column := range client {
+		mayBeOwn := func(read *row) bool {
+			sources := writesOf[[2]string{read.key(), read.in("out")}]
+			return sources == nil || slices.Contains(texts(sources, column), read.text(column))
+		}
+		if named(column, containerWords+" "+scopeWords) && len(texts(t.rows, column)) > 1 && algo.All(reads, mayBeOwn) {
+			remark(&t.out.MayExcuse, "no %s reads what another has written, so each may have its own keys. Either it "+
+				"has (%s), or all share them (%s)",
+				column, inMap("key", append([]string{column}, key...)...), inMap("process", client...))
+		}
+	}
+	return nil
+}
+
 // mayNameServer reports whether a column is named like a server, or has different texts in reads and in writes, as with
 // a primary and its replicas. If the latter kind were in the key, no read could see a write.
 func (t *table) mayNameServer(column string) bool {

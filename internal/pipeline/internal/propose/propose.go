@@ -130,8 +130,8 @@ func (t *table) draft() error {
 		t.takeStatedColumns, t.skipOtherRows, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows,
 		t.setStatedRoles, t.findProcess, t.takeStatedRequest, t.findKeys, t.findConditions, t.findValues,
 		t.findOtherRoles, t.readStatuses, t.findVersions, t.doubtVerbs, t.chooseModel, t.chooseInitialValue,
-		t.askForHints, t.askAboutRetries, t.doubtFixedValues, t.findNode, t.accountForLeftovers, t.assignOperations,
-		t.assignStatuses,
+		t.askForHints, t.askAboutRetries, t.doubtFixedValues, t.doubtSharedKeys, t.findNode, t.accountForLeftovers,
+		t.assignOperations, t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err

@@ -138,11 +138,15 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 			isSuggested, func(c string) bool { return !t.isZeroField(op, c) }, not(isStatus), isShared, isOnItsSide,
 		},
 	})
-	if t.stated.has(name) || column != "" && (named(column, words) || isSuggested(column)) {
+	isNamed := column != "" && (named(column, words) || isSuggested(column))
+	input := t.commonInput()
+	mayReturnInput := role == "out" && slices.Contains(t.unassigned(op), input) && fits(input)
+	isDoubtful := role == "in" && t.masksStaleness(op, column) || mayReturnInput && t.labelsTrials(column)
+	if t.stated.has(name) || isNamed && !isDoubtful {
 		return column
 	}
 	// Only its texts speak for this column, and the number of a trial has such texts too.
-	if input := t.commonInput(); role == "out" && slices.Contains(t.free(op), input) && fits(input) {
+	if mayReturnInput {
 		return input
 	}
 	if column == "" || role == "out" && t.labelsTrials(column) {
@@ -150,7 +154,6 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 	}
 	// The value may then be what otherwise stands beside one, such as a version. That holds even if the user has called
 	// it a hint or unused, since that is how one would describe a version.
-	isVersion := func(c string) bool { return named(c, versionWords+" "+positionWords) && !named(c, timeWords) }
 	isRival := func(c string) bool { return c != column && fits(c) && !t.hidesWrites(op, c) }
 	columns := append(algo.Filter(algo.Filter(t.free(op), isVersion), isRival), column)
 	for _, c := range t.setAside(op) {
@@ -165,6 +168,11 @@ func (t *table) pickValue(op *operation, role string, others []string, fits test
 		return inMap(name, c)
 	})
 	return columns[t.choose(fmt.Sprintf("Which column has the value of %s?", op.name), answers...)]
+}
+
+// isVersion reports whether a column is named like a version or a position.
+func isVersion(column string) bool {
+	return named(column, versionWords+" "+positionWords) && !named(column, timeWords)
 }
 
 // commonInput returns the column from which all writes take their value, or "".
@@ -182,6 +190,20 @@ func (t *table) setAside(op *operation) []string {
 		return slices.ContainsFunc(t.stated.only("hint", "unused"), func(p statedPart) bool {
 			return slices.Contains(t.stated.words(p.name), c)
 		})
+	})
+}
+
+// unassigned returns the columns of an operation that could still be its value, including those that are set aside.
+func (t *table) unassigned(op *operation) []string { return slices.Concat(t.free(op), t.setAside(op)) }
+
+// masksStaleness reports whether every read is up to date by a column, while by a version that the user has set aside,
+// some read returned an older write of its key. Whatever the column is called, it may then only label the trials.
+func (t *table) masksStaleness(op *operation, column string) bool {
+	return t.mirrorsWrites(column) && slices.ContainsFunc(algo.Filter(t.setAside(op), isVersion), func(rival string) bool {
+		version := func(r *row) [2]string { return [2]string{r.key(), r.text(rival)} }
+		written := algo.SetOf(t.rowsOf(storingVerbs), version)
+		wasWritten := func(read *row) bool { return read.text(rival) != "" && written[version(read)] }
+		return !t.mirrorsWrites(rival) && algo.All(t.rowsOf(readingVerbs), wasWritten)
 	})
 }
 
@@ -219,7 +241,7 @@ func (t *table) hidesWrites(op *operation, column string) bool {
 	isFixed := func(c string) bool {
 		return isFull(t.rows, c) && isFixedByKey(t.rows, func(r *row) string { return r.text(c) })
 	}
-	hasRival := slices.ContainsFunc(slices.Concat(t.free(op), t.setAside(op)), not(isFixed))
+	hasRival := slices.ContainsFunc(t.unassigned(op), not(isFixed))
 	return t.lacksChange(column) ||
 		isFixed(column) && (len(texts(t.rows, column)) == 1 || writesSomeKeyTwice(t.rows) || hasRival)
 }
