@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -112,9 +113,11 @@ func (input *Input) StatedAnswers(o *settings.Options) reading.Answers {
 	applied, _ := reading.ParseAnswers(input.Claim.AppliedAnswers)
 	stated := ofFlag
 	for i, s := range ofHeader {
-		// Pinyon always writes fail_cas. It stores a stated success and refusal as false=value and then true=value.
+		// Pinyon stores a stated success and refusal as false=value and then true=value. It always writes fail_cas too,
+		// and names the operation in each statement.
 		refusal := ofHeader[:i].About(s.Operation).For(history.False)
-		isDerived := input.Claim.FailCas != "" && s.Result == "true" && refusal != nil && refusal.Meaning == reading.Value
+		mayBeStored := input.Claim.FailCas != "" && strings.Contains(input.Claim.Answers, s.String())
+		isDerived := mayBeStored && s.Result == "true" && refusal != nil && refusal.Meaning == reading.Value
 		if !isDerived && !ofHeader.IsLeftByConversion(s) {
 			stated = algo.AppendNew(stated, s)
 		}
