@@ -264,7 +264,25 @@ func (d *deriver) derive(row *tableRow) error {
 		row.derived.set("in", prefix.holding(object("prefix", history.String(prefix.text))))
 		row.derived.set("key", prefix.holding(history.Absent))
 	}
+	d.splitSharedCell(row)
 	return d.deriveStatus(row)
+}
+
+// splitSharedCell gives a cell that the mapping names for both the input and the output of a row to one of them.
+// The value that a write stores is no result, even if it looks like a refusal, as 0 and false do.
+func (d *deriver) splitSharedCell(row *tableRow) {
+	in, out := d.m.columnsFor("in", row.name), d.m.columnsFor("out", row.name)
+	isShared := len(in) == 1 && len(out) == 1 && in[0].text == out[0].text
+	// Events have a row for the result, and statements have their own rules for an echo.
+	if !isShared || d.x == nil || d.txns != nil || d.m.columns["statement"] != nil {
+		return
+	}
+	switch kind := d.operationNamed(d.operationOf(row)).kind; {
+	case kind.Finds():
+		row.derived.set("in", cell{line: int(row.line)})
+	case kind.Stores(), kind.IsConditional():
+		row.derived.set("out", cell{line: int(row.line)})
+	}
 }
 
 // deriveName sets row.name to the name of the operation in the file, followed by the options that f.NAME= maps.

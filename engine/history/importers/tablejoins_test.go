@@ -207,6 +207,22 @@ func TestVersionsThatComeBack(t *testing.T) {
 	})
 }
 
+func TestOneColumnForInputsAndOutputs(t *testing.T) {
+	const log = "op,k,v,tag,if,was,st,s,e\nput,x,1,a1f,,,200,0,1\nput,x,0,b2e,a1f,1,200,2,3\n" +
+		"put,x,1,,a1f,1,412,4,5\nput,x,false,c3d,b2e,0,200,6,7\nget,x,false,c3d,,,200,8,9\n"
+	const want = "2 cas x([1,0]) ok @2..3\n3 cas x([1,1]) = false ok @4..5\n4 cas x([0,false]) ok @6..7\n5 get x() = false"
+	for _, values := range []string{"in=v,out=v", "in.put=v,out=v", "in=v,out.get=v"} {
+		checkTableCases(t, "f=op,key=k,outcome=st,invoke=s,return=e,"+values, []tableCase{
+			{"versions", "refused=412,version=tag,if=if", log, want},
+			{"expected values", "refused=412,if=was", log, want},
+			{"a refusal of one operation", "refused.put=412,if=was", log, want},
+		})
+	}
+	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e", []tableCase{
+		{"a refusal that stores nothing", "refused.acquire=busy", "op,k,v,st,s,e\nacquire,x,me,busy,0,1\n", `acquire x("me") = false`},
+	})
+}
+
 func TestALineOfLogfmtIsNoHeader(t *testing.T) {
 	const line = `level=info msg="kv operation done" op=put key=k start=0 end=5` + "\n"
 	sample, err := ReadSample("-", Options{Stdin: strings.NewReader(line + line)})

@@ -528,3 +528,15 @@
   old: '(hasReturn || hasLatency)'
   new: '(true || hasReturn || hasLatency)'
   test: TestVersionsThatComeBack
+
+- rule: The value that a write stores is not its result, even if one column holds both.
+  file: tablederive.go
+  old: 'case kind.Stores(), kind.IsConditional():'
+  new: 'case false:'
+  test: TestOneColumnForInputsAndOutputs
+
+- rule: A refusal by its status counts, even if one column holds inputs and outputs.
+  file: tablevalue.go
+  old: ' && !c.isStatus:'
+  new: ':'
+  test: TestOneColumnForInputsAndOutputs
