@@ -155,7 +155,7 @@ func (d *document) checkHints(v *history.View, r *order.Rules) error {
 	}
 	for _, name := range algo.SortedKeys(d.declared.Fields) {
 		column := v.Hints[name]
-		op, problem, advice := d.firstMisfit(name, column)
+		op, problem, advice := d.firstMisfit(v, name)
 		if op < 0 && d.declared.Fields[name] == rule.Int && slices.Contains(need64Bits, name) {
 			op = d.notationOf(name).FirstWide(column)
 			problem = "does not fit in 64 bits"
@@ -260,7 +260,8 @@ func (l *gtidLog) add(id notation.GTID, typ string, isPending, isRead bool) (pro
 
 // firstMisfit returns the first operation whose hint is not of the declared type, or -1. It also says what is wrong
 // with the value, and what to do.
-func (d *document) firstMisfit(name string, column *history.Column) (op int32, problem, advice string) {
+func (d *document) firstMisfit(v *history.View, name string) (op int32, problem, advice string) {
+	column := v.Hints[name]
 	typ := d.declared.Fields[name]
 	written := d.notationOf(name)
 	for op := range int32(column.Len()) {
@@ -273,13 +274,40 @@ func (d *document) firstMisfit(name string, column *history.Column) (op int32, p
 			problem = fmt.Sprintf("is not written as %s (such as %q)", written, written.Example())
 		}
 		text, _ := column.Text(op)
-		advice = "Correct the type under fields, or the recording"
-		if guess := notation.Guess(text); guess != nil && guess.String() != written.String() {
-			advice = fmt.Sprintf("If the store writes %s like that, declare it as %s", name, guess)
-		}
+		advice = d.adviceOnType(v, name, text)
 		return op, problem, advice + ". For an operation without the hint, record null or leave it out"
 	}
 	return -1, "", ""
+}
+
+// adviceOnType says how to declare a hint, of which text does not fit the present type. order_by needs one type for
+// the hints of writes and of reads, so the advice is about both.
+func (d *document) adviceOnType(v *history.View, name, text string) string {
+	names := []string{name}
+	if o := d.orderBy; o != nil {
+		for i := range o.read {
+			if pair := []string{o.write[i].name, o.read[i].name}; slices.Contains(pair, name) {
+				names = slices.Compact(pair)
+			}
+		}
+	}
+	// A text such as 0 fits several types, of which only one may fit the other values too.
+	var texts []string
+	for _, name := range names {
+		for _, op := range v.Positions() {
+			if text := printedText(v.Hints[name], op); text != "" {
+				texts = append(texts, text)
+			}
+		}
+	}
+	guess := cmp.Or(notation.Guess(append(texts, text)...), notation.Guess(text))
+	switch {
+	case guess == nil || guess.String() == d.notationOf(name).String():
+		return "Correct the type under fields, or the recording"
+	case len(names) > 1:
+		return fmt.Sprintf("If the store writes %s like that, declare both %s and %s as %s", name, names[0], names[1], guess)
+	}
+	return fmt.Sprintf("If the store writes %s like that, declare it as %s", name, guess)
 }
 
 // fitsType reports whether the hint of op has the type typ. written is the notation of an integer or a position.

@@ -40,9 +40,7 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		first, steps := breakSteps(a, &op, labels[i], width)
 		lines = append(lines, paint(pad(first, left)+x.bar(&op), spec.Violation, color && op.Culprit))
 		lines = append(lines, steps...)
-		hints := phrase.Join(op.Hints, ", ", func(h anomaly.Hint) string { return h.Name + " " + h.Value })
-		hints = anomaly.Clip(printable(hints), width)
-		if hints != "" {
+		if hints := hintLine(op.Hints, width); hints != "" {
 			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
 	}
@@ -56,6 +54,18 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))
 	}
 	return lines
+}
+
+// hintLine lists hints within a width. If they do not fit, it first names those with the same value together.
+func hintLine(hints []anomaly.Hint, width int) string {
+	line := phrase.Join(hints, ", ", func(h anomaly.Hint) string { return h.Name + " " + h.Value })
+	if length(line) > width {
+		groups := algo.GroupBy(hints, func(h anomaly.Hint) string { return h.Value })
+		line = phrase.Join(groups, ", ", func(same []anomaly.Hint) string {
+			return phrase.Join(same, " and ", func(h anomaly.Hint) string { return h.Name }) + " " + same[0].Value
+		})
+	}
+	return anomaly.Clip(printable(line), width)
 }
 
 // breakSteps gives each step of a transaction a line, if its label had to clip them.

@@ -6,6 +6,7 @@ package dryrun
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -187,8 +188,11 @@ func (d *dryRun) describeOracles() error {
 	}
 	for _, oracle := range d.Definitions.Oracles {
 		rules := order.NewRules(v)
-		if err := oracle.Apply(rules); err != nil {
-			return errs.Located(d.out.Path, fmt.Errorf("oracle %s: %w", oracle.Name, err))
+		err := oracle.Apply(rules)
+		if hint, ok := errors.AsType[*order.UnreadableHint](err); ok {
+			return errs.Malformedf("oracle %s: %s. %s", oracle.Name, hint.At(d.Subject.Where(hint.Op)), hint.Advice)
+		} else if err != nil {
+			return errs.Located(d.out.Path, err)
 		}
 		remark.Ordering.Note(&d.Report, rules.Notices...)
 		isMissing := func(name string) bool { return v.Hints[name] == nil }
