@@ -421,6 +421,14 @@ func TestAValueThatNeverChangesIsNotOffered(t *testing.T) {
 	}
 }
 
+func TestAStatedValueThatNeverChangesGetsANote(t *testing.T) {
+	const log = "trial,op,key,start,end\n7,put,k,0,1\n7,put,k,2,3\n7,get,k,4,5\n8,put,j,6,7\n"
+	message := exampleOf(t, log).ask(t, []string{"in.put=trial"})
+	if !strings.Contains(message, "- trial never changes within a key") {
+		t.Error(message)
+	}
+}
+
 func TestARowThatMayBeCutOffGetsNoProposal(t *testing.T) {
 	const rows = "op=put key=k value=1 start=0 end=1\nop=get key=k value=1 start=2 end=3\n"
 	for log, want := range map[string]string{
@@ -487,6 +495,8 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 			"yes (key=db_host+key"},
 		{"op,key,value,status,start_ms,end_ms\nput,x,a,200,0,5\nget,x,a,200,6,7\nget,x,,304,10,15\n", "",
 			"Either the row does not show the result (info.get=304 in --map), or nothing was found (missing.get=304 in --map)."},
+		{"slot,request_id,op,key,amount,result,start_ms,end_ms\n1,1,incr,n,1,1,0,5\n2,1,incr,n,1,2,1,8\n", "",
+			"if each client has ids of its own, first name it (process=COLUMN in --map)"},
 		{hashes, "", "If it is right, run the flags below to see what to do"},
 	} {
 		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))

@@ -5,10 +5,8 @@ package propose
 
 import (
 	"slices"
-	"strings"
 
 	"pinyon/internal/algo"
-	"pinyon/internal/logtext"
 )
 
 const (
@@ -41,7 +39,6 @@ func (t *table) findNode() error {
 
 // namesNode reports whether the name of a column says that it holds a node, and nothing else.
 func namesNode(column string) bool {
-	allowed := strings.Fields(nodeWords + " " + nodeNameWords)
 	return named(column, nodeWords) && !under(column, "client source src") &&
-		algo.All(logtext.Words(ownName(column)), func(word string) bool { return slices.Contains(allowed, word) })
+		isNamedOnly(column, nodeWords+" "+nodeNameWords)
 }

@@ -22,6 +22,12 @@ import (
 const operationWords = "f fn func function op operation method command cmd action api verb call syscall statement " +
 	"stmt sql cql query rpc request"
 
+// isNamedLikeOperation reports whether the name of a column suggests the operation, and not its time, as call_ms does.
+func isNamedLikeOperation(column string) bool {
+	isUnit := func(unit [2]string) bool { return named(column, unit[1]) }
+	return named(column, operationWords) && !named(column, timeWords) && !slices.ContainsFunc(unitsByWord, isUnit)
+}
+
 // namesOperations reports whether most cells of a column start with the name of an operation.
 func (t *table) namesOperations(column string) bool {
 	return 2*len(algo.Filter(t.rows, func(r *row) bool {
@@ -41,7 +47,7 @@ func (t *table) skipOtherRows() error {
 	if names == nil {
 		columns := algo.Filter(t.freeInAll(), not(isResult))
 		hasNames := func(c string) bool { return (&table{rows: filling(t.rows, c)}).namesOperations(c) }
-		names = algo.Filter(columns, func(c string) bool { return named(c, operationWords) && !namesRequest(c) })
+		names = algo.Filter(columns, func(c string) bool { return isNamedLikeOperation(c) && !namesRequest(c) })
 		// Otherwise a message such as "start" or "flush" would count as an operation.
 		if !slices.ContainsFunc(names, hasNames) {
 			names = algo.AppendNew(names, algo.Filter(columns, hasNames)...)
@@ -75,15 +81,14 @@ func (t *table) skipOtherRows() error {
 
 // findOperationColumn sets t.f, and takes its cells apart if they have arguments.
 func (t *table) findOperationColumn() error {
-	isNamed := func(c string) bool { return named(c, operationWords) }
 	isLabel := func(c string) bool { return strings.ContainsAny(t.rows[0].text(c), "0123456789") } // such as write-1
 	t.f = t.stated.one("statement")
 	if t.f == "" {
 		t.f = t.pick(algo.Filter(t.freeInAll(), not(t.stated.hasRole)), wanted{
 			name:   "f",
-			orElse: func(c string) bool { return isNamed(c) || t.namesOperations(c) },
+			orElse: func(c string) bool { return isNamedLikeOperation(c) || t.namesOperations(c) },
 			must:   func(c string) bool { return isFull(t.rows, c) && !isResult(c) },
-			prefer: []test{t.namesOperations, isNamed, not(isLabel)},
+			prefer: []test{t.namesOperations, isNamedLikeOperation, not(isLabel)},
 		})
 	}
 	t.f = strings.TrimSuffix(t.f, ".0") // the first word of a command is named by a path, such as command.0

@@ -96,6 +96,12 @@ func under(column, words string) bool {
 	return logtext.HasWord(strings.TrimPrefix(column, answerPrefix), words)
 }
 
+// isNamedOnly reports whether the own name of a column has no other words than these.
+func isNamedOnly(column, words string) bool {
+	allowed := strings.Fields(words)
+	return algo.All(logtext.Words(ownName(column)), func(word string) bool { return slices.Contains(allowed, word) })
+}
+
 // anyNamed reports whether one of the columns is named with one of the words.
 func anyNamed(columns []string, words string) bool {
 	return slices.ContainsFunc(columns, func(column string) bool { return named(column, words) })

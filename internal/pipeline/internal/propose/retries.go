@@ -25,7 +25,14 @@ func (t *table) takeStatedRequest() error {
 // namesRequest reports whether the name of a column suggests the id of a request.
 func namesRequest(column string) bool {
 	return named(column, "id") && named(column, labelWords) || named(column, "key") && named(column, "request req") ||
-		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce")
+		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce") || numbersRequests(column)
+}
+
+// numbersRequests reports whether a column is named like a count of requests, as req and request_no are.
+func numbersRequests(column string) bool {
+	const words = "req reqno reqnum"
+	return named(column, words+" request") && ownName(column) != "request" &&
+		isNamedOnly(column, words+" request no nr num number seq")
 }
 
 // isKeyOfRequest reports whether a column such as idempotency_key names a request, by both its name and its cells.
@@ -63,6 +70,8 @@ func (t *table) askAboutRetries() error {
 			if own := t.withClient(op, column); t.countNames(own) > t.countNames(id) {
 				yes = "yes, and each client has ids of its own (" + inMap("request", own...) + "), or yes, and all " +
 					"clients share their ids (" + inMap("request", id...) + ")"
+			} else if op.column("process") == "" {
+				yes += "; if each client has ids of its own, first name it (" + inMap("process", "COLUMN") + ")"
 			}
 			if retry != nil {
 				return fmt.Errorf("line %v has the %s of an earlier request. %s Either %s, or %s", retry.line, column,

@@ -270,17 +270,22 @@ func isFixedByKey(rows []*row, textOf func(*row) string) bool {
 }
 
 // doubtFixedValues returns a question if the guessed values never change while keys are written again. No read could then
-// be stale, whatever the columns are called.
+// be stale, whatever the columns are called. If the user has named that column, it only adds a note.
 func (t *table) doubtFixedValues() error {
 	rows := t.rowsOf("get put cas replace swap insert update")
 	answered := algo.Filter(rows, func(r *row) bool { return r.meaning == "ok" || r.meaning == "accepted" })
 	writes := t.having("put cas replace swap insert update")
-	if t.isSQL || !t.has("get") || !writesSomeKeyTwice(answered) || writes[0].stated["in"] || t.stated.has("request") ||
+	if t.isSQL || !t.has("get") || !writesSomeKeyTwice(answered) || t.stated.has("request") ||
 		!isFixedByKey(rows, func(r *row) string { return cmp.Or(r.in("in"), r.in("out")) }) {
 		return nil
 	}
-	return fmt.Errorf("%s never changes within a key, so as the value it would let every stale read pass. Name the "+
-		"column that tells the writes apart with %s", writes[0].column("in"), inMap("in."+writes[0].name, "COLUMN"))
+	problem := writes[0].column("in") + " never changes within a key, so as the value it would let every stale read pass."
+	if writes[0].stated["in"] {
+		remark(&t.out.Notes, "%s", problem)
+		return nil
+	}
+	return fmt.Errorf("%s Name the column that tells the writes apart with %s", problem,
+		inMap("in."+writes[0].name, "COLUMN"))
 }
 
 // findOutput finds the column with what a read returned.
