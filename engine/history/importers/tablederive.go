@@ -268,7 +268,8 @@ func (d *deriver) derive(row *tableRow) error {
 	return d.deriveStatus(row)
 }
 
-// splitSharedCell gives a cell that the mapping names for both the input and the output of a row to one of them.
+// splitSharedCell gives a cell that the mapping names for both the input and the output of a row to one of them: to
+// the one that is assigned for this operation alone, or else to the one that the operation needs.
 // The value that a write stores is no result, even if it looks like a refusal, as 0 and false do.
 func (d *deriver) splitSharedCell(row *tableRow) {
 	in, out := d.m.columnsFor("in", row.name), d.m.columnsFor("out", row.name)
@@ -277,11 +278,20 @@ func (d *deriver) splitSharedCell(row *tableRow) {
 	if !isShared || d.x == nil || d.txns != nil || d.m.columns["statement"] != nil {
 		return
 	}
-	switch kind := d.operationNamed(d.operationOf(row)).kind; {
-	case kind.Finds():
-		row.derived.set("in", cell{line: int(row.line)})
-	case kind.Stores(), kind.IsConditional():
-		row.derived.set("out", cell{line: int(row.line)})
+	f := d.operationOf(row)
+	own := d.m.ownNames[row.name]
+	shared, _ := d.get(row, "in") // an error is reported when the row is read
+	nothing := cell{line: int(row.line)}
+	switch {
+	case shared.isSteps(), isTransaction(f), isScan(f): // the cell may hold both what was asked and what was found
+	case own["out"] != "" && own["in"] == "":
+		row.derived.set("in", nothing)
+	case own["in"] != "" && own["out"] == "":
+		row.derived.set("out", nothing)
+	case d.columnHoldsResult(d.operationNamed(f)):
+		row.derived.set("in", nothing)
+	case !d.onlyReads(f) && f != "exists":
+		row.derived.set("out", nothing)
 	}
 }
 

@@ -531,7 +531,7 @@
 
 - rule: The value that a write stores is not its result, even if one column holds both.
   file: tablederive.go
-  old: 'case kind.Stores(), kind.IsConditional():'
+  old: 'case !d.onlyReads(f) && f != "exists":'
   new: 'case false:'
   test: TestOneColumnForInputsAndOutputs
 
