@@ -280,34 +280,44 @@ func (d *document) firstMisfit(v *history.View, name string) (op int32, problem,
 	return -1, "", ""
 }
 
-// adviceOnType says how to declare a hint, of which text does not fit the present type. order_by needs one type for
-// the hints of writes and of reads, so the advice is about both.
+// adviceOnType says how to declare a hint, of which text does not fit the present type.
 func (d *document) adviceOnType(v *history.View, name, text string) string {
-	names := []string{name}
+	texts := []string{text}
+	what := "it"
+	if pair := d.pairOf(name); pair[0] != pair[1] {
+		what = "both " + pair[0] + " and " + pair[1]
+		// A text such as 0 fits several types, of which only one may fit the other values too.
+		for _, op := range v.Positions() {
+			texts = append(texts, printedText(v.Hints[pair[0]], op), printedText(v.Hints[pair[1]], op))
+		}
+	}
+	guess := notation.Guess(slices.DeleteFunc(texts, func(text string) bool { return text == "" })...)
+	if guess == nil || guess.String() == d.notationOf(name).String() {
+		return "Correct the type under fields, or the recording"
+	}
+	return fmt.Sprintf("If the store writes %s like that, declare %s as %s", name, what, guess)
+}
+
+// pairOf returns the hints of writes and of reads that must have one type, if the named hint is one of such a pair.
+func (d *document) pairOf(name string) [2]string {
+	var pairs [][2]string
 	if o := d.orderBy; o != nil {
 		for i := range o.read {
-			if pair := []string{o.write[i].name, o.read[i].name}; slices.Contains(pair, name) {
-				names = slices.Compact(pair)
-			}
+			pairs = append(pairs, [2]string{o.write[i].name, o.read[i].name})
 		}
 	}
-	// A text such as 0 fits several types, of which only one may fit the other values too.
-	var texts []string
-	for _, name := range names {
-		for _, op := range v.Positions() {
-			if text := printedText(v.Hints[name], op); text != "" {
-				texts = append(texts, text)
-			}
+	if d.readsFrom != nil {
+		pairs = append(pairs, [2]string{d.readsFrom.write, d.readsFrom.read})
+	}
+	if d.staleness != nil {
+		pairs = append(pairs, [2]string{d.staleness.write, d.staleness.read})
+	}
+	for _, pair := range pairs {
+		if pair[0] != pair[1] && slices.Contains(pair[:], name) {
+			return pair
 		}
 	}
-	guess := cmp.Or(notation.Guess(append(texts, text)...), notation.Guess(text))
-	switch {
-	case guess == nil || guess.String() == d.notationOf(name).String():
-		return "Correct the type under fields, or the recording"
-	case len(names) > 1:
-		return fmt.Sprintf("If the store writes %s like that, declare both %s and %s as %s", name, names[0], names[1], guess)
-	}
-	return fmt.Sprintf("If the store writes %s like that, declare it as %s", name, guess)
+	return [2]string{}
 }
 
 // fitsType reports whether the hint of op has the type typ. written is the notation of an integer or a position.
