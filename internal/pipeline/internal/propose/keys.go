@@ -116,7 +116,9 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 // is named like a database or a tenant, unless a read shows that the keys are shared.
 func (t *table) doubtSharedKeys() error {
 	reads := t.rowsOf(readingVerbs)
-	if t.family != keyValues || t.isSQL || t.stated.has("process") || t.stated.has("key") || len(reads) == 0 {
+	// A count or an appended text comes from several writes, so it does not show whose they were.
+	showsSources := t.family == keyValues && !t.isSQL && len(reads) > 0 && !t.has(countingVerbs+" append add")
+	if !showsSources || t.stated.has("process") || t.stated.has("key") {
 		return nil
 	}
 	writesOf := map[[2]string][]*row{} // by key and value

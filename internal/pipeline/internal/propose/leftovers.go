@@ -210,8 +210,7 @@ func (t *table) isLabel(column string) bool {
 	if slices.Contains(t.pairing, column) && !t.reusesPairing() {
 		return true
 	}
-	if named(column, "id") && named(column, labelWords) ||
-		numbersRequests(column) && algo.All(texts(t.rows, column), isNumber) {
+	if named(column, "id") && named(column, labelWords) || t.countsRequests(column) {
 		return true
 	}
 	lines := len(slices.Compact(slices.Clone(t.sample.Lines))) // the steps of a transaction share their line

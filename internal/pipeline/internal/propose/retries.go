@@ -35,6 +35,20 @@ func numbersRequests(column string) bool {
 		isNamedOnly(column, words+" request no nr num number seq")
 }
 
+// countsRequests reports whether the cells of a column bear out numbersRequests: every row has a number, and no client
+// uses one for different calls. A column that is just called req may also be the input, unless reads fill it too.
+func (t *table) countsRequests(column string) bool {
+	if !numbersRequests(column) || !isFull(t.rows, column) || !algo.All(texts(t.rows, column), isNumber) {
+		return false
+	}
+	if _, isID := t.firstRetry(t.withClient(t.rows[0].op, column)); !isID {
+		return false
+	}
+	return ownName(column) != "req" || t.has(readingVerbs) ||
+		t.choose(fmt.Sprintf("Is %s the input, or the number of the request?", column),
+			"the input ("+inMap("in", column)+")", "the number ("+inMap("unused", column)+")") == 1
+}
+
 // isKeyOfRequest reports whether a column such as idempotency_key names a request, by both its name and its cells.
 func (t *table) isKeyOfRequest(column string) bool {
 	if !named(column, "key") || !namesRequest(column) {

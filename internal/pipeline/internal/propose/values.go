@@ -86,7 +86,7 @@ func (t *table) valueCandidates(op *operation) []string {
 	columns := algo.Filter(t.free(op), func(c string) bool {
 		isStatus := statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "message msg count")
 		isKey := repeatsKey(op, c) && (named(c, keyWords) || isPositional(c))
-		isMetadata := named(c, sizeWords+" type encoding") ||
+		isMetadata := named(c, sizeWords+" type encoding") || t.countsRequests(c) ||
 			named(c, metadataWords) && !named(c, "value val data body payload member "+digestWords)
 		isField := t.isWrittenField(c) || isInDocument(c) && !isKey && !named(c, "id")
 		return isField || !isStatus && !isKey && !isMetadata
