@@ -437,7 +437,15 @@ func (m *Mapping) unit(name string) (ns int64, given bool) {
 // oneColumn reports whether inputs and outputs stand in one column.
 func (m *Mapping) oneColumn() bool {
 	in, out := m.columns["in"], m.columns["out"]
-	return len(in) == 1 && len(out) == 1 && in[0].text == out[0].text && m.byOperation == nil
+	if len(in) != 1 || len(out) != 1 || in[0].text != out[0].text {
+		return false
+	}
+	for _, own := range m.ownNames {
+		if own["in"] != "" || own["out"] != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // assignment is how the mapping wrote a name, for messages.

@@ -85,7 +85,7 @@ func (r *tableReader) warnOfUnusedOwnWords() {
 // settle gives a row the outcome and the output that follow from the meaning of its status.
 func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 	status.text = settledStatus + "ok"
-	status.isStatus = true
+	status.isResult = true
 	f := d.operationOf(row)
 	name := d.operationNamed(f).Name
 	out, _ := d.get(row, "out") // an error is reported when the row is read

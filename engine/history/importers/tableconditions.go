@@ -159,6 +159,12 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
 		row.derived.set("f", at.holding(history.String("compare-and-delete")))
 		row.derived.set("in", in.holding(expected))
+		// A delete stores nothing, so a shared cell has its answer, unless it repeats the value that was deleted.
+		out, _ := d.get(row, "out")
+		if d.sharesCell(row) && !out.isResult && in.text != "" && orNull(in.v) != history.Null && in.v != expected {
+			in.isResult = true
+			row.derived.set("out", in)
+		}
 	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
 			"with op.%s=", orNone(at.text), opName(at.text))

@@ -272,10 +272,7 @@ func (d *deriver) derive(row *tableRow) error {
 // the one that is assigned for this operation alone, or else to the one that the operation needs.
 // The value that a write stores is no result, even if it looks like a refusal, as 0 and false do.
 func (d *deriver) splitSharedCell(row *tableRow) {
-	in, out := d.m.columnsFor("in", row.name), d.m.columnsFor("out", row.name)
-	isShared := len(in) == 1 && len(out) == 1 && in[0].text == out[0].text
-	// Events have a row for the result, and statements have their own rules for an echo.
-	if !isShared || d.x == nil || d.txns != nil || d.m.columns["statement"] != nil {
+	if !d.sharesCell(row) {
 		return
 	}
 	f := d.operationOf(row)
@@ -290,9 +287,18 @@ func (d *deriver) splitSharedCell(row *tableRow) {
 		row.derived.set("out", nothing)
 	case d.columnHoldsResult(d.operationNamed(f)):
 		row.derived.set("in", nothing)
+	case amountNames[f][0] != "": // it may be the amount or the new count, which checkAmounts asks about
 	case !d.onlyReads(f) && f != "exists":
 		row.derived.set("out", nothing)
 	}
+}
+
+// sharesCell reports whether the mapping names one cell for the input and the output of a row. That does not count for
+// events, which have a row for the result, nor for statements, which have their own rules for an echo.
+func (d *deriver) sharesCell(row *tableRow) bool {
+	in, out := d.m.columnsFor("in", row.name), d.m.columnsFor("out", row.name)
+	return len(in) == 1 && len(out) == 1 && in[0].text == out[0].text &&
+		d.x != nil && d.txns == nil && d.m.columns["statement"] == nil
 }
 
 // deriveName sets row.name to the name of the operation in the file, followed by the options that f.NAME= maps.

@@ -218,12 +218,17 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 			{"a refusal of one operation", "refused.put=412,if=was", log, want},
 		})
 	}
+	const deletes = "op,k,v,was,st,s,e\ndelete,x,false,a,ok,0,1\ndelete,x,b,b,ok,2,3\n"
 	const lock = "op,k,v,st,s,e\nacquire,x,me,busy,0,1\n"
 	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e", []tableCase{
 		{"a refusal that stores nothing", "refused.acquire=busy", lock, `acquire x("me") = false`},
 		{"the same beside a column of its own", "refused=busy,key.acquire=k", lock, `acquire x("me") = false`},
 		{"an acceptance", "accepted.acquire=busy", lock, `acquire x("me") = true`},
 		{"a result that is named for its operation", "out.delete=v", "op,k,v,st,s,e\ndelete,x,0,ok,0,1\n", "delete x() = 0"},
+		{"a conditional delete", "if=was", deletes, `compare-and-delete x("a") = false`},
+		{"one that repeats its value", "if=was", deletes, `compare-and-delete x("b") ok`},
+		{"counts beside a key of its own", "key.get=k", "op,k,v,st,s,e\nincr,x,1,ok,0,1\nincr,x,2,ok,2,3\nget,x,2,ok,4,5\n",
+			"may be its amount or the new count"},
 		{"a test for a key", "op.head=exists", "op,k,v,st,s,e\nhead,x,false,ok,0,1\n", "get x() = null"},
 		{"a transaction that only reads", "fail=*,ok=ok", "op,k,v,st,s,e\n" + `read,,"[[""r"",""x"",1]]",ok,0,1` + "\n",
 			`read([["r","x",1]]) = [["r","x",1]]`},

@@ -51,7 +51,7 @@ type cell struct {
 	text      string // as a word: a string without its quotes
 	line, col int    // col is 0 where the row has no such column
 	there     bool   // the row has it, and all of a path
-	isStatus  bool   // it holds the meaning of the row's status, in place of an output
+	isResult  bool   // it is known to be the result, even if one column holds inputs and outputs
 }
 
 // rows calls visit with each row of a CSV table that has a header line, or with

@@ -62,7 +62,7 @@ func (r *tableReader) output(f string, c cell) history.Value {
 	case (kind.ReturnsNoValue() || kind.Stores()) && c.v == history.String(""),
 		kind.ReturnsNoValue() && c.v == history.Int(0) && r.m.goStructs():
 		return history.Absent
-	case r.x != nil && r.m.oneColumn() && !r.columnHoldsResult(operation) && !c.isStatus:
+	case r.x != nil && r.m.oneColumn() && !r.columnHoldsResult(operation) && !c.isResult:
 		return history.Absent
 	case r.declaresAnswer(f, c):
 		return r.declaredAnswer(f, c.text)

@@ -537,6 +537,6 @@
 
 - rule: A refusal by its status counts, even if one column holds inputs and outputs.
   file: tablevalue.go
-  old: ' && !c.isStatus:'
+  old: ' && !c.isResult:'
   new: ':'
   test: TestOneColumnForInputsAndOutputs
