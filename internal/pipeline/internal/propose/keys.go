@@ -113,28 +113,25 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 }
 
 // doubtSharedKeys notes that the column which was taken for the client may also be a part of the key. That is so if it
-// is named like a database or a tenant, unless a read shows that the keys are shared.
+// is named like a database or a tenant, unless some read returns a value that only another client has stored.
 func (t *table) doubtSharedKeys() error {
-	reads := t.rowsOf(readingVerbs)
-	// A count or an appended text comes from several writes, so it does not show whose they were.
-	showsSources := t.family == keyValues && !t.isSQL && len(reads) > 0 && !t.has(countingVerbs+" append add")
-	if !showsSources || t.stated.has("process") || t.stated.has("key") {
+	if t.family != keyValues || t.isSQL || t.stated.has("process") || t.stated.has("key") || len(t.checked()) == 0 {
 		return nil
 	}
+	reads := t.rowsOf(readingVerbs)
 	writesOf := map[[2]string][]*row{} // by key and value
 	for _, write := range t.rowsOf(storingVerbs) {
 		version := [2]string{write.key(), write.in("in")}
 		writesOf[version] = append(writesOf[version], write)
 	}
-	client, key := reads[0].op.columns["process"], reads[0].op.columns["key"]
+	client, key := t.checked()[0].columns["process"], t.checked()[0].columns["key"]
 	for _, column := range client {
 		mayBeOwn := func(read *row) bool {
 			sources := writesOf[[2]string{read.key(), read.in("out")}]
 			return sources == nil || slices.Contains(texts(sources, column), read.text(column))
 		}
 		if named(column, containerWords+" "+scopeWords) && len(texts(t.rows, column)) > 1 && algo.All(reads, mayBeOwn) {
-			remark(&t.out.MayExcuse, "no %s reads what another has written, so each may have its own keys. Either it "+
-				"has (%s), or all share them (%s)",
+			remark(&t.out.MayExcuse, "each %s may have its own keys. Either it has (%s), or all share them (%s)",
 				column, inMap("key", append([]string{column}, key...)...), inMap("process", client...))
 		}
 	}

@@ -4,8 +4,10 @@ package propose
 // it, so no draft is proposed with request= unless they have said so.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -25,28 +27,40 @@ func (t *table) takeStatedRequest() error {
 // namesRequest reports whether the name of a column suggests the id of a request.
 func namesRequest(column string) bool {
 	return named(column, "id") && named(column, labelWords) || named(column, "key") && named(column, "request req") ||
-		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce") || numbersRequests(column)
+		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce")
 }
 
-// numbersRequests reports whether a column is named like a count of requests, as req and request_no are.
-func numbersRequests(column string) bool {
-	const words = "req reqno reqnum"
-	return named(column, words+" request") && ownName(column) != "request" &&
-		isNamedOnly(column, words+" request no nr num number seq")
-}
-
-// countsRequests reports whether the cells of a column bear out numbersRequests: every row has a number, and no client
-// uses one for different calls. A column that is just called req may also be the input, unless reads fill it too.
+// countsRequests reports whether a column such as req or request_no numbers the requests. Such a name also suits an
+// input, so the cells must count up. If no read has a number, the user is asked as well.
 func (t *table) countsRequests(column string) bool {
-	if !numbersRequests(column) || !isFull(t.rows, column) || !algo.All(texts(t.rows, column), isNumber) {
+	const words = "req request reqno reqnum"
+	if !named(column, words) || !isNamedOnly(column, words+" no nr num number seq") {
 		return false
 	}
-	if _, isID := t.firstRetry(t.withClient(t.rows[0].op, column)); !isID {
+	rows := filling(t.rows, column)
+	client := algo.Minus(t.withClient(t.rows[0].op, column), []string{column})
+	if !countsUp(rows, column, client) && !countsUp(rows, column, nil) {
 		return false
 	}
-	return ownName(column) != "req" || t.has(readingVerbs) ||
+	return len(filling(t.rowsOf(readingVerbs), column)) > 0 ||
 		t.choose(fmt.Sprintf("Is %s the input, or the number of the request?", column),
 			"the input ("+inMap("in", column)+")", "the number ("+inMap("unused", column)+")") == 1
+}
+
+// countsUp reports whether the calls of each client have consecutive numbers in a column, starting from the same one.
+// client has the columns that name the client, or is nil for one count over all rows.
+func countsUp(rows []*row, column string, client []string) bool {
+	rows = slices.SortedStableFunc(slices.Values(rows), func(a, b *row) int { return cmp.Compare(a.start, b.start) })
+	groups := algo.GroupBy(rows, func(r *row) string { return r.nameBy(client) })
+	return len(groups) < len(rows) && algo.All(groups, func(own []*row) bool {
+		first, err := strconv.Atoi(rows[0].text(column))
+		for i, r := range own {
+			if err != nil || r.text(column) != strconv.Itoa(first+i) {
+				return false
+			}
+		}
+		return true
+	})
 }
 
 // isKeyOfRequest reports whether a column such as idempotency_key names a request, by both its name and its cells.
@@ -71,7 +85,9 @@ func (t *table) askAboutRetries() error {
 	if !t.mayJoinRetries() {
 		return nil
 	}
-	isOpen := func(c string) bool { return namesRequest(c) && !slices.Contains(t.stated.words("unused"), c) }
+	isOpen := func(c string) bool {
+		return !slices.Contains(t.stated.words("unused"), c) && (namesRequest(c) || t.countsRequests(c))
+	}
 	for _, op := range t.checked() {
 		for _, column := range algo.Filter(slices.Concat(t.free(op), t.pairing), isOpen) {
 			id, retry := t.asRequestID(op, column)

@@ -199,7 +199,11 @@ func (t *table) unassigned(op *operation) []string { return slices.Concat(t.free
 // masksStaleness reports whether every read is up to date by a column, while by a version that the user has set aside,
 // some read returned an older write of its key. Whatever the column is called, it may then only label the trials.
 func (t *table) masksStaleness(op *operation, column string) bool {
-	return t.mirrorsWrites(column) && slices.ContainsFunc(algo.Filter(t.setAside(op), isVersion), func(rival string) bool {
+	rivals := algo.Filter(t.setAside(op), isVersion)
+	for _, hint := range t.given.Hints { // the oracle finds such a read
+		rivals = algo.Minus(rivals, t.stated.columns("hint."+hint))
+	}
+	return t.mirrorsWrites(column) && slices.ContainsFunc(rivals, func(rival string) bool {
 		version := func(r *row) [2]string { return [2]string{r.key(), r.text(rival)} }
 		written := algo.SetOf(t.rowsOf(storingVerbs), version)
 		wasWritten := func(read *row) bool { return read.text(rival) != "" && written[version(read)] }
