@@ -45,6 +45,8 @@ type tableReader struct {
 	firstStatus map[string]cell           // by operation; see checkStatus
 	lastCall    perProcess[string]        // the operation that each process called last, for checkStatus
 	deriver     *deriver                  // nil unless the mapping needs one
+
+	sharesAmounts bool // some increment has one cell for its input and its output; see checkAmounts
 }
 
 // tableField is a name of the mapping, prepared for reading many rows.

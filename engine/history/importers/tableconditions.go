@@ -60,9 +60,8 @@ func (d *deriver) hasReturned(row *tableRow) bool {
 // hadNoEffect reports whether a write certainly changed nothing.
 func (d *deriver) hadNoEffect(row *tableRow) bool {
 	out, _ := d.get(row, "out")
-	answer := history.ResultOf(out.v)
 	outcome := d.m.outcomeWord(row.derived.cell("outcome").text)
-	isRefused := d.answerStatus(row) != "" || answer == history.ResultRefused || answer == history.ResultNotFound
+	isRefused := d.answerStatus(row) != "" || isRefusal(out.v)
 	return outcome == "fail" || outcome != "info" && isRefused
 }
 
@@ -159,9 +158,13 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
 		row.derived.set("f", at.holding(history.String("compare-and-delete")))
 		row.derived.set("in", in.holding(expected))
-		// A delete stores nothing, so a shared cell has its answer, unless it repeats the value that was deleted.
+		// A delete stores nothing, so a shared cell may have its answer, or else repeat the value that was deleted.
 		out, _ := d.get(row, "out")
-		if d.sharesCell(row) && !out.isResult && in.text != "" && orNull(in.v) != history.Null && in.v != expected {
+		switch {
+		case !d.sharesCell(row), out.isResult, !isRefusal(in.v):
+		case in.v == expected:
+			d.doubtEcho(in.v, row.line)
+		default:
 			in.isResult = true
 			row.derived.set("out", in)
 		}

@@ -263,6 +263,10 @@ func (d *deriver) derive(row *tableRow) error {
 		}
 		row.derived.set("in", prefix.holding(object("prefix", history.String(prefix.text))))
 		row.derived.set("key", prefix.holding(history.Absent))
+		if out, err := d.get(row, "out"); err == nil {
+			out.isResult = true
+			row.derived.set("out", out)
+		}
 	}
 	d.splitSharedCell(row)
 	return d.deriveStatus(row)
@@ -287,8 +291,8 @@ func (d *deriver) splitSharedCell(row *tableRow) {
 		row.derived.set("out", nothing)
 	case d.columnHoldsResult(d.operationNamed(f)):
 		row.derived.set("in", nothing)
-	case amountNames[f][0] != "": // it may be the amount or the new count, which checkAmounts asks about
 	case !d.onlyReads(f) && f != "exists":
+		d.sharesAmounts = d.sharesAmounts || amountNames[f][0] != ""
 		row.derived.set("out", nothing)
 	}
 }

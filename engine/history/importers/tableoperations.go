@@ -62,7 +62,7 @@ var amountNames = map[string][2]string{
 // as amounts. It refuses cells that look like the replies of a counter, because on some key most of them differ and
 // they are no further apart than single steps could take it. Other cells earn a warning, unless they are all 1.
 func (r *tableReader) checkAmounts(h *history.Raw) error {
-	if r.x == nil || !r.m.oneColumn() {
+	if r.x == nil || !r.m.oneColumn() && !r.sharesAmounts {
 		return nil
 	}
 	var increments []int

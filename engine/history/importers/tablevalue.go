@@ -78,6 +78,20 @@ func (r *tableReader) output(f string, c cell) history.Value {
 	return c.v
 }
 
+// isRefusal reports whether a value, if it is a result, says that a condition was false or that the key was absent.
+func isRefusal(v history.Value) bool {
+	result := history.ResultOf(v)
+	return result == history.ResultRefused || result == history.ResultNotFound
+}
+
+// doubtEcho warns if a result that is taken for an echo of the input could also be a refusal, as 0 could.
+func (r *tableReader) doubtEcho(result history.Value, line int32) {
+	if isRefusal(result) {
+		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken to repeat the value of its call, but it may "+
+			"be a refusal; log results in a column of their own", result.Text(), line)
+	}
+}
+
 // goStructs reports whether the columns are those of Porcupine's operations, of
 // which Go prints every field.
 func (m *Mapping) goStructs() bool {
