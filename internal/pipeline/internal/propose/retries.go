@@ -31,20 +31,25 @@ func namesRequest(column string) bool {
 }
 
 // countsRequests reports whether a column such as req or request_no numbers the requests. Such a name also suits an
-// input, so the cells must count up. If no read has a number, the user is asked as well.
+// input. So it is a question, unless the numbers count up and reads have them too.
 func (t *table) countsRequests(column string) bool {
 	const words = "req request reqno reqnum"
-	if !named(column, words) || !isNamedOnly(column, words+" no nr num number seq") {
+	if !named(column, words) || !isNamedOnly(column, words+" no nr num number seq") || t.stated.hasRole(column) ||
+		!algo.All(texts(t.rows, column), isNumber) {
 		return false
 	}
 	rows := filling(t.rows, column)
-	client := algo.Minus(t.withClient(t.rows[0].op, column), []string{column})
-	if !countsUp(rows, column, client) && !countsUp(rows, column, nil) {
-		return false
+	id := t.withClient(t.rows[0].op, column)
+	isInReads := len(filling(t.rowsOf(readingVerbs), column)) > 0
+	if isInReads && (countsUp(rows, column, algo.Minus(id, []string{column})) || countsUp(rows, column, nil)) {
+		return true
 	}
-	return len(filling(t.rowsOf(readingVerbs), column)) > 0 ||
-		t.choose(fmt.Sprintf("Is %s the input, or the number of the request?", column),
-			"the input ("+inMap("in", column)+")", "the number ("+inMap("unused", column)+")") == 1
+	yes := inMap("unused", column)
+	if t.mayJoinRetries() {
+		yes += ", or " + inMap("request", id...) + " if the store recognizes a retry by it"
+	}
+	return t.choose(fmt.Sprintf("Is %s only the number of a request?", column),
+		"no ("+inMap("in", column)+" if it is the input)", "yes ("+yes+")") == 1
 }
 
 // countsUp reports whether the calls of each client have consecutive numbers in a column, starting from the same one.
