@@ -158,16 +158,7 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
 		row.derived.set("f", at.holding(history.String("compare-and-delete")))
 		row.derived.set("in", in.holding(expected))
-		// A delete stores nothing, so a shared cell may have its answer, or else repeat the value that was deleted.
-		out, _ := d.get(row, "out")
-		switch {
-		case !d.sharesCell(row), out.isResult, !isRefusal(in.v):
-		case in.v == expected:
-			d.doubtEcho(in.v, row.line)
-		default:
-			in.isResult = true
-			row.derived.set("out", in)
-		}
+		d.keepAnswerOfDelete(row, in, expected)
 	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
 			"with op.%s=", orNone(at.text), opName(at.text))
@@ -178,6 +169,21 @@ func (d *deriver) applyCondition(row *tableRow) error {
 		row.derived.set("in", in.holding(history.Array(expected, orNull(in.v))))
 	}
 	return nil
+}
+
+// keepAnswerOfDelete makes the shared cell of a conditional delete its result, since a delete stores nothing. But the
+// cell may also be a filler, or repeat the value that the delete expected.
+func (d *deriver) keepAnswerOfDelete(row *tableRow, shared cell, expected history.Value) {
+	out, _ := d.get(row, "out")
+	isFiller := orNull(shared.v) == history.Null || shared.text == "" || shared.text == "-" || looksNull(shared)
+	switch {
+	case !d.sharesCell(row), isFiller, out.isResult, !d.isAnswered(row), d.answerStatus(row) != "":
+	case shared.v == expected, shared.v.Kind() == expected.Kind() && isRefusal(shared.v):
+		d.doubtEcho(shared.v, row.line)
+	default:
+		shared.isResult = true
+		row.derived.set("out", shared)
+	}
 }
 
 // translateExists turns a test for a key, such as HTTP's HEAD, into what the model kv has for each answer: a get that

@@ -238,7 +238,9 @@ func (r *tableReader) settleOutput(call, done *event) {
 	echo := r.m.oneColumn() && out != history.Absent && out == call.own.in
 	switch operation := r.operationNamed(call.f); {
 	case echo && (operation.kind.IsConditional() || operation.succeedsByEcho()):
-		r.doubtEcho(out, done.line)
+		if done.kind == evOK {
+			r.doubtEcho(out, done.line)
+		}
 		done.exact().out = history.True
 	case operation.kind.ReturnsNoValue() && out == history.String(""):
 		done.setOutput(history.Absent)

@@ -227,7 +227,12 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 		{"a result that is named for its operation", "out.delete=v", "op,k,v,st,s,e\ndelete,x,0,ok,0,1\n", "delete x() = 0"},
 		{"a conditional delete", "if=was", deletes, `compare-and-delete x("a") = false`},
 		{"one that repeats its value", "if=was", deletes, `compare-and-delete x("b") ok`},
-		{"one whose value is a refusal", "if=was", deletes + "delete,x,0,0,ok,4,5\n", "the 0 on line 4 is taken to repeat"},
+		{"one whose value is a refusal", "if=was", deletes + "delete,x,0,0,ok,4,5\n", "the 0 on line 4 is taken for a value"},
+		{"one with a filler like its value", "if=was", deletes + "delete,x,false,true,ok,4,5\n", "the false on line 4 is taken"},
+		{"one with another filler", "if=was", deletes + "delete,x,-,c,ok,4,5\n", `compare-and-delete x("c") ok`},
+		{"one with another answer", "if=was", deletes + "delete,x,STALE,c,ok,4,5\n", `x("c") = "STALE"`},
+		{"repeated counts that nobody reads", "out.get=r", "op,k,v,r,st,s,e\nincr,x,1,,ok,0,1\nincr,x,1,,ok,2,3\nget,y,,2,ok,4,5\n",
+			"is read as its amount, and no read tests that"},
 		{"a listing", "prefix.list=k", "op,k,v,st,s,e\nlist,a/,[],ok,0,1\n", "= [] ok"},
 		{"amounts beside a result of its own", "out.get=r", "op,k,v,r,st,s,e\nincr,x,5,,ok,0,1\nget,x,,5,ok,2,3\n", "incr x(5) ok"},
 		{"counts beside it", "out.get=r", "op,k,v,r,st,s,e\nincr,x,1,,ok,0,1\nincr,x,2,,ok,2,3\nget,x,,2,ok,4,5\n",
@@ -243,7 +248,8 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 func TestAnEchoThatMayBeARefusal(t *testing.T) {
 	const log = "c,ty,op,k,v,t\na,invoke,setnx,x,0,4\na,ok,setnx,x,0,5\n"
 	checkTableCases(t, "process=c,type=ty,f=op,key=k,in=v,out=v", []tableCase{
-		{"0", "time=t", log, "the 0 on line 3 is taken to repeat the value of its call, but it may be a refusal"},
+		{"0", "time=t", log, "the 0 on line 3 is taken for a value, but it may be a refusal"},
+		{"a failure", "time=t", strings.Replace(log, "a,ok", "a,fail", 1), "@4..5\n(end)"},
 		{"7", "time=t", strings.ReplaceAll(log, "x,0", "x,7"), "= true ok @4..5\n(end)"},
 	})
 }

@@ -61,6 +61,7 @@ var amountNames = map[string][2]string{
 // checkAmounts examines the increments of a table that has one column for inputs and outputs. Their cells were read
 // as amounts. It refuses cells that look like the replies of a counter, because on some key most of them differ and
 // they are no further apart than single steps could take it. Other cells earn a warning, unless they are all 1.
+// If no counter is ever read, amounts cannot fail where replies could, so that earns a warning too.
 func (r *tableReader) checkAmounts(h *history.Raw) error {
 	if r.x == nil || !r.m.oneColumn() && !r.sharesAmounts {
 		return nil
@@ -73,6 +74,8 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	}
 	const advice = "add op.%[1]s=%[2]s to the mapping if it is the amount, or op.%[1]s=%[3]s if it is the reply"
 	unclear := -1
+	// unconfirmed is an increment whose key might not pass if its cells were replies.
+	unconfirmed := -1
 	var opsByKey map[string][]int // built only if it is needed
 	for _, steps := range algo.GroupBy(increments, h.Key) {
 		filled := algo.Filter(steps, func(i int) bool { return h.In(i).Kind() == history.KindInt })
@@ -97,16 +100,34 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 			return r.failAt(h, filled[0], "in", "the value of this %[1]s may be its amount or the new count; "+advice,
 				f, amountNames[f][0], amountNames[f][1])
 		}
+		if unconfirmed < 0 && !mayBeReplies && (len(filled) > 1 || least != 1) {
+			unconfirmed = filled[0]
+		}
 		if unclear < 0 && (least != 1 || greatest != 1) {
 			unclear = filled[0]
 		}
 	}
-	if unclear >= 0 {
+	if unconfirmed >= 0 && !r.readsAnyKeyOf(h, increments) {
+		f := h.F(unconfirmed)
+		r.rep.warnMayHide("the value of the %[1]s on line %[4]d is read as its amount, and no read tests that; "+advice,
+			f, amountNames[f][0], amountNames[f][1], h.Origins[unconfirmed].Line)
+	} else if unclear >= 0 {
 		f := h.F(unclear)
 		r.rep.warnMayAccuse("the value of the %[1]s on line %[4]d is read as its amount; "+advice,
 			f, amountNames[f][0], amountNames[f][1], h.Origins[unclear].Line)
 	}
 	return nil
+}
+
+// readsAnyKeyOf reports whether the history reads the key of one of ops.
+func (r *tableReader) readsAnyKeyOf(h *history.Raw, ops []int) bool {
+	keys := algo.SetOf(ops, h.Key)
+	for i := range h.Len() {
+		if keys[h.Key(i)] && r.onlyReads(h.F(i)) {
+			return true
+		}
+	}
+	return false
 }
 
 // showsAmounts reports whether the cells of the increments among ops, the operations on one key, can be taken as

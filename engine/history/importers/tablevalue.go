@@ -84,11 +84,11 @@ func isRefusal(v history.Value) bool {
 	return result == history.ResultRefused || result == history.ResultNotFound
 }
 
-// doubtEcho warns if a result that is taken for an echo of the input could also be a refusal, as 0 could.
+// doubtEcho warns if a cell that is taken for a value, such as an echo of the input, could also be a refusal.
 func (r *tableReader) doubtEcho(result history.Value, line int32) {
 	if isRefusal(result) {
-		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken to repeat the value of its call, but it may "+
-			"be a refusal; log results in a column of their own", result.Text(), line)
+		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
+			"refusal; log results in a column of their own", result.Text(), line)
 	}
 }
 
