@@ -49,7 +49,7 @@ func (t *table) countsRequests(column string) bool {
 		yes += ", or " + inMap("request", id...) + " if the store recognizes a retry by it"
 	}
 	return t.choose(fmt.Sprintf("Is %s only the number of a request?", column),
-		"no ("+inMap("in", column)+" if it is the input)", "yes ("+yes+")") == 1
+		"no (name its role, as with "+inMap("in", column)+", or "+inMap("key", column)+")", "yes ("+yes+")") == 1
 }
 
 // countsUp reports whether the calls of each client have consecutive numbers in a column, starting from the same one.
