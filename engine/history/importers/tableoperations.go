@@ -109,8 +109,8 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	}
 	if unconfirmed >= 0 && !r.readsAnyKeyOf(h, increments) {
 		f := h.F(unconfirmed)
-		r.rep.warnMayHide("the value of the %[1]s on line %[4]d is read as its amount, and no read tests that; "+advice,
-			f, amountNames[f][0], amountNames[f][1], h.Origins[unconfirmed].Line)
+		r.rep.warnEitherWay("the value of the %[1]s on line %[4]d is read as its amount, and no read in this file "+
+			"tests that; "+advice, f, amountNames[f][0], amountNames[f][1], h.Origins[unconfirmed].Line)
 	} else if unclear >= 0 {
 		f := h.F(unclear)
 		r.rep.warnMayAccuse("the value of the %[1]s on line %[4]d is read as its amount; "+advice,
@@ -119,11 +119,11 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	return nil
 }
 
-// readsAnyKeyOf reports whether the history reads the key of one of ops.
+// readsAnyKeyOf reports whether the history has a scan, or an operation that returns the value of a key of ops.
 func (r *tableReader) readsAnyKeyOf(h *history.Raw, ops []int) bool {
 	keys := algo.SetOf(ops, h.Key)
 	for i := range h.Len() {
-		if keys[h.Key(i)] && r.onlyReads(h.F(i)) {
+		if isScan(h.F(i)) || keys[h.Key(i)] && r.columnHoldsResult(r.operationNamed(h.F(i))) {
 			return true
 		}
 	}
