@@ -224,6 +224,8 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 		{"a refusal that stores nothing", "refused.acquire=busy", lock, `acquire x("me") = false`},
 		{"the same beside a column of its own", "refused=busy,key.acquire=k", lock, `acquire x("me") = false`},
 		{"an acceptance", "accepted.acquire=busy", lock, `acquire x("me") = true`},
+		{"an accepted swap", "accepted.swap=200", "op,k,v,st,s,e\nswap,x,b,200,0,1\n", `swap x("b") ok`},
+		{"an accepted read of nothing", "accepted.get=200,nil=", "op,k,v,st,s,e\nget,x,,200,0,1\n", "get x() = null"},
 		{"a result that is named for its operation", "out.delete=v", "op,k,v,st,s,e\ndelete,x,0,ok,0,1\n", "delete x() = 0"},
 		{"a conditional delete", "if=was", deletes, `compare-and-delete x("a") = false`},
 		{"one that repeats its value", "if=was", deletes, `compare-and-delete x("b") ok`},

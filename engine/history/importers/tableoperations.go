@@ -27,6 +27,13 @@ func (r *tableReader) onlyReads(f string) bool {
 	return operation.kind.Finds() || operation.Name == "lookup" || f == "stat" || f == "head"
 }
 
+// returnsStoredValue reports whether the result of the operation f is a value from the store. A status cannot stand in
+// for it, since true would be taken for that value.
+func (r *tableReader) returnsStoredValue(f string) bool {
+	operation := r.operationNamed(f)
+	return operation.kind.Finds() || slices.Contains([]string{"swap", "get-or-put", "get-and-delete"}, operation.Name)
+}
+
 // mayBeDeclined reports whether the operation f may be one to which a store can answer "no", such as an acquire.
 func (r *tableReader) mayBeDeclined(f string) bool {
 	if r.txns != nil {

@@ -429,6 +429,21 @@ func TestAStatedValueThatNeverChangesGetsANote(t *testing.T) {
 	}
 }
 
+func TestAnOracleDoesNotVouchForALabel(t *testing.T) {
+	e := exampleOf(t, "client,op,key,data,version,start_ms,end_ms\n"+
+		"a,put,k,run-1,1,0,4\na,put,k,run-2,2,20,24\nb,get,k,run-2,1,30,34\n")
+	o := optionsOf([]string{"hint.version=version"})
+	o.Oracles = []string{filepath.Join(t.TempDir(), "writes.yaml")}
+	const oracle = "oracle: writes\nversion: 1\nfields: {version: int}\norder_by: {write: version}\n"
+	if err := os.WriteFile(o.Oracles[0], []byte(oracle), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := pipeline.File(t.Context(), e.path, o)
+	if err == nil || !strings.Contains(err.Error(), "Which column has the value of put?") {
+		t.Error(err)
+	}
+}
+
 func TestARowThatMayBeCutOffGetsNoProposal(t *testing.T) {
 	const rows = "op=put key=k value=1 start=0 end=1\nop=get key=k value=1 start=2 end=3\n"
 	for log, want := range map[string]string{

@@ -200,8 +200,11 @@ func (t *table) unassigned(op *operation) []string { return slices.Concat(t.free
 // some read returned an older write of its key. Whatever the column is called, it may then only label the trials.
 func (t *table) masksStaleness(op *operation, column string) bool {
 	rivals := algo.Filter(t.setAside(op), isVersion)
-	for _, hint := range t.given.Hints { // the oracle finds such a read
-		rivals = algo.Minus(rivals, t.stated.columns("hint."+hint))
+	// An oracle finds such a read only if it uses the hints of reads, so the name of the column must be plain as well.
+	if named(column, "value val") {
+		for _, hint := range t.given.Hints {
+			rivals = algo.Minus(rivals, t.stated.columns("hint."+hint))
+		}
 	}
 	return t.mirrorsWrites(column) && slices.ContainsFunc(rivals, func(rival string) bool {
 		version := func(r *row) [2]string { return [2]string{r.key(), r.text(rival)} }
