@@ -193,7 +193,7 @@ func (d *deriver) translateExists(row *tableRow) error {
 	out, _ := d.get(row, "out")
 	answer := history.ResultOf(out.v)
 	switch {
-	case !d.isAnswered(row), d.answerStatus(row) != "", answer == history.ResultRefused, answer == history.ResultNotFound:
+	case !d.isAnswered(row), d.answerStatus(row) != "", isRefusal(out.v):
 		row.derived.set("f", at.holding(history.String("get")))
 		row.derived.set("out", out.holding(history.Null))
 	case answer == history.ResultSucceeded, out.v == history.Absent && row.derived.cell("outcome").text != "":

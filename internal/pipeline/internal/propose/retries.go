@@ -57,10 +57,13 @@ func (t *table) countsRequests(column string) bool {
 func countsUp(rows []*row, column string, client []string) bool {
 	rows = slices.SortedStableFunc(slices.Values(rows), func(a, b *row) int { return cmp.Compare(a.start, b.start) })
 	groups := algo.GroupBy(rows, func(r *row) string { return r.nameBy(client) })
-	return len(groups) < len(rows) && algo.All(groups, func(own []*row) bool {
-		first, err := strconv.Atoi(rows[0].text(column))
+	if len(groups) == len(rows) { // no client has two numbers
+		return false
+	}
+	first, err := strconv.Atoi(rows[0].text(column))
+	return err == nil && algo.All(groups, func(own []*row) bool {
 		for i, r := range own {
-			if err != nil || r.text(column) != strconv.Itoa(first+i) {
+			if r.text(column) != strconv.Itoa(first+i) {
 				return false
 			}
 		}

@@ -540,3 +540,21 @@
   old: ' && !c.isResult:'
   new: ':'
   test: TestOneColumnForInputsAndOutputs
+
+- rule: A status does not stand in for the value that an operation found.
+  file: tableanswers.go
+  old: ' || d.returnsStoredValue(f)'
+  new: ''
+  test: TestOneColumnForInputsAndOutputs
+
+- rule: An echo that may be a refusal is in doubt.
+  file: tablevalue.go
+  old: 'if isRefusal(result) {'
+  new: 'if false {'
+  test: TestAnEchoThatMayBeARefusal
+
+- rule: Amounts that no read tests are in doubt.
+  file: tableoperations.go
+  old: 'if unconfirmed >= 0 && '
+  new: 'if false && '
+  test: TestOneColumnForInputsAndOutputs

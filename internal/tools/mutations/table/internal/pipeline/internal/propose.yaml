@@ -30,3 +30,15 @@
   new: ''
   test: TestProposalsForLogsOfHTTP
   package: internal/pipeline
+
+- rule: A column that hides the staleness of a version is not the value just by its name.
+  file: values.go
+  old: 'role == "in" && t.masksStaleness(op, column) || '
+  new: ''
+  test: TestAnOracleDoesNotVouchForALabel
+
+- rule: A client that is named like a tenant may have its own keys.
+  file: propose.go
+  old: 't.doubtSharedKeys, '
+  new: ''
+  test: TestTrueAnswersLeadToTheRightVerdict
