@@ -98,7 +98,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 			answers["refused"] = history.String("ENOTEMPTY")
 		}
 		out = status.holding(answers[meaning])
-	case meaning == "accepted" && (orNull(out.v) != history.Null || d.returnsStoredValue(f)):
+	case meaning == "accepted" && (orNull(out.v) != history.Null || returnsOldValue(name)):
 	case meaning == "accepted" && (name == "delete" || d.txns != nil):
 		out = status.holding(history.Int(1)) // true would not say that the key existed
 	case meaning == "accepted":

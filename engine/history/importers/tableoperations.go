@@ -27,11 +27,10 @@ func (r *tableReader) onlyReads(f string) bool {
 	return operation.kind.Finds() || operation.Name == "lookup" || f == "stat" || f == "head"
 }
 
-// returnsStoredValue reports whether the result of the operation f is a value from the store. A status cannot stand in
-// for it, since true would be taken for that value.
-func (r *tableReader) returnsStoredValue(f string) bool {
-	operation := r.operationNamed(f)
-	return operation.kind.Finds() || slices.Contains([]string{"swap", "get-or-put", "get-and-delete"}, operation.Name)
+// returnsOldValue reports whether an operation is a write that returns the value it found. A status cannot stand in for
+// that result, since true would be taken for the value.
+func returnsOldValue(name string) bool {
+	return name == "swap" || name == "get-or-put" || name == "get-and-delete"
 }
 
 // mayBeDeclined reports whether the operation f may be one to which a store can answer "no", such as an acquire.
@@ -116,8 +115,8 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	}
 	if unconfirmed >= 0 && !r.readsAnyKeyOf(h, increments) {
 		f := h.F(unconfirmed)
-		r.rep.warnEitherWay("the value of the %[1]s on line %[4]d is read as its amount, and no read in this file "+
-			"tests that; "+advice, f, amountNames[f][0], amountNames[f][1], h.Origins[unconfirmed].Line)
+		r.rep.warnEitherWay("the value of the %[1]s on line %[4]d is read as its amount, and no read of its key "+
+			"in this file tests that; "+advice, f, amountNames[f][0], amountNames[f][1], h.Origins[unconfirmed].Line)
 	} else if unclear >= 0 {
 		f := h.F(unclear)
 		r.rep.warnMayAccuse("the value of the %[1]s on line %[4]d is read as its amount; "+advice,
@@ -126,11 +125,13 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	return nil
 }
 
-// readsAnyKeyOf reports whether the history has a scan, or an operation that returns the value of a key of ops.
+// readsAnyKeyOf reports whether some operation returns the value of a key of ops. A scan does not count, since it may
+// cover only other keys.
 func (r *tableReader) readsAnyKeyOf(h *history.Raw, ops []int) bool {
 	keys := algo.SetOf(ops, h.Key)
 	for i := range h.Len() {
-		if isScan(h.F(i)) || keys[h.Key(i)] && r.columnHoldsResult(r.operationNamed(h.F(i))) {
+		operation := r.operationNamed(h.F(i))
+		if keys[h.Key(i)] && (operation.kind.Finds() || strings.HasSuffix(operation.squeezed, "andget")) {
 			return true
 		}
 	}

@@ -543,7 +543,7 @@
 
 - rule: A status does not stand in for the value that an operation found.
   file: tableanswers.go
-  old: ' || d.returnsStoredValue(f)'
+  old: ' || returnsOldValue(name)'
   new: ''
   test: TestOneColumnForInputsAndOutputs
 
