@@ -99,6 +99,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 		}
 		out = status.holding(answers[meaning])
 	case meaning == "accepted" && (orNull(out.v) != history.Null || returnsOldValue(name)):
+	case meaning == "accepted" && d.txns != nil && d.onlyReads(f): // a count of rows would be taken for the value
 	case meaning == "accepted" && (name == "delete" || d.txns != nil):
 		out = status.holding(history.Int(1)) // true would not say that the key existed
 	case meaning == "accepted":

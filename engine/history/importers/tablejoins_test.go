@@ -251,6 +251,18 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 	})
 }
 
+func TestAnAcceptedReadInATransactionGetsNoCount(t *testing.T) {
+	const log = "c,op,k,v,st,s,e\na,begin,,,ok,0,1\na,read,x,,Y,2,3\na,commit,,,ok,4,5\n"
+	const mapping = "process=c,f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e,accepted.read=Y,nil="
+	h, _, err := load(log, Options{Map: mapping, Statements: true, Transactional: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := show(h); !strings.Contains(got, `= [["r","x",null]]`) {
+		t.Error(got)
+	}
+}
+
 func TestAnEchoThatMayBeARefusal(t *testing.T) {
 	const log = "c,ty,op,k,v,t\na,invoke,setnx,x,0,4\na,ok,setnx,x,0,5\n"
 	checkTableCases(t, "process=c,type=ty,f=op,key=k,in=v,out=v", []tableCase{
