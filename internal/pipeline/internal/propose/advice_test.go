@@ -512,6 +512,8 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 			"Either the row does not show the result (info.get=304 in --map), or nothing was found (missing.get=304 in --map)."},
 		{"slot,request_id,op,key,amount,result,start_ms,end_ms\n1,1,incr,n,1,1,0,5\n2,1,incr,n,1,2,1,8\n", "",
 			"if each client has ids of its own, first name it (process=COLUMN in --map)"},
+		{"op,key,value,status,start_ms,end_ms\nput,x,a,ok,0,1\nlookup,x,,found,2,3\nlookup,y,,not_found,4,5\n", "",
+			"ok.lookup=found,missing.lookup=not_found"},
 		{hashes, "", "If it is right, run the flags below to see what to do"},
 	} {
 		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))

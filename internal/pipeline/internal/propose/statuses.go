@@ -392,6 +392,8 @@ func (t *table) meaningOf(r *row) string {
 	s := r.signal
 	isConditional := op.is(askingVerbs) || r.in("if") != ""
 	inTransaction := t.family == transactions
+	// Without a column for the value, a success that stands beside a status for misses is a hit.
+	hasFound := s == yes || s < yes && op.is(readingVerbs) && op.column("out") == "" && op.shows(no, notFound)
 	switch {
 	case !r.returned, s == indefinite:
 		return "info"
@@ -408,7 +410,7 @@ func (t *table) meaningOf(r *row) string {
 		return "accepted"
 	case s <= yes && op.is("delete") && t.family == keyValues:
 		return t.meaningOfDelete(r)
-	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
+	case hasFound && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
 		remark(&t.out.MayExcuse, "the %s on line %v found something, but has no value", op.name, r.line)
 		return "ok"
 	case s <= no && op.is(readingVerbs) && op.column("out") == "":
