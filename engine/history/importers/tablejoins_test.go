@@ -254,12 +254,16 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 func TestAnAcceptedReadInATransactionGetsNoCount(t *testing.T) {
 	const log = "c,op,k,v,st,s,e\na,begin,,,ok,0,1\na,read,x,,Y,2,3\na,commit,,,ok,4,5\n"
 	const mapping = "process=c,f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e,accepted.read=Y,nil="
-	h, _, err := load(log, Options{Map: mapping, Statements: true, Transactional: true})
+	h, report, err := load(log, Options{Map: mapping, Statements: true, Transactional: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := show(h); !strings.Contains(got, `= [["r","x",null]]`) {
 		t.Error(got)
+	}
+	const doubt = "the read on line 3 has no value, although its status is mapped with accepted.read="
+	if len(report.MayHide) != 1 || len(report.MayAccuse) != 1 || !strings.Contains(report.MayHide[0], doubt) {
+		t.Errorf("got the warnings %q", report.Warnings)
 	}
 }
 

@@ -514,6 +514,10 @@ func TestQuestionsThatTheNamesOfColumnsLeaveOpen(t *testing.T) {
 			"if each client has ids of its own, first name it (process=COLUMN in --map)"},
 		{"op,key,value,status,start_ms,end_ms\nput,x,a,ok,0,1\nlookup,x,,found,2,3\nlookup,y,,not_found,4,5\n", "",
 			"ok.lookup=found,missing.lookup=not_found"},
+		{"client,op,key,value,status,start_ms,end_ms\na,begin,,,ok,0,1\na,write,x,5,ok,2,3\na,commit,,,ok,4,5\n" +
+			"a,begin,,,ok,6,7\na,read,x,,found,8,9\na,read,y,,not_found,10,11\na,commit,,,ok,12,13\n",
+			"--level=strict-serializable",
+			"ok.read=found,missing.read=not_found"},
 		{hashes, "", "If it is right, run the flags below to see what to do"},
 	} {
 		message := exampleOf(t, c.log).ask(t, strings.Fields(c.flag))

@@ -410,7 +410,7 @@ func (t *table) meaningOf(r *row) string {
 		return "accepted"
 	case s <= yes && op.is("delete") && t.family == keyValues:
 		return t.meaningOfDelete(r)
-	case hasFound && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
+	case hasFound && op.is(readingVerbs) && r.in("out") == "" && (t.family == keyValues || inTransaction):
 		remark(&t.out.MayExcuse, "the %s on line %v found something, but has no value", op.name, r.line)
 		return "ok"
 	case s <= no && op.is(readingVerbs) && op.column("out") == "":
