@@ -101,7 +101,8 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 	case meaning == "accepted" && (orNull(out.v) != history.Null || returnsOldValue(name)):
 	case meaning == "accepted" && d.txns != nil && d.onlyReads(f): // a count of rows would be taken for the value
 		d.warnOnce("accepted read", d.rep.warnEitherWay, "the read on line %d has no value, although its status is "+
-			"mapped with accepted.%s=; log the value, or use missing.%[2]s= if it found nothing", row.line, row.name)
+			"mapped with accepted.%s=; log the value, or if an empty cell means that it found nothing, use ok.%[2]s= "+
+			"and nil= instead", row.line, row.name)
 	case meaning == "accepted" && (name == "delete" || d.txns != nil):
 		out = status.holding(history.Int(1)) // true would not say that the key existed
 	case meaning == "accepted":
