@@ -280,13 +280,16 @@ done
 	}
 }
 
-// The second interrupt ends the program at once, and its nodes with it.
+// A later interrupt ends the program at once, and its nodes with it.
 func labInterruptedTwice(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvraft", "--faults", "pause", "--duration", "30s", "--timeout", "20s", "--rate", "100")
 	l.says(`pause n`)
 	l.signal(syscall.SIGINT)
-	time.Sleep(20 * time.Millisecond) // two signals at once may count as one
-	l.signal(syscall.SIGINT)
+	go func() { // a signal that follows at once counts as the first, so keep sending them
+		for l.cmd.Process.Signal(syscall.SIGINT) == nil {
+			time.Sleep(100 * time.Millisecond)
+		}
+	}()
 	if code := l.status(10 * time.Second); code == cli.ExitConsistent {
 		t.Errorf("exit status %d", code)
 	}

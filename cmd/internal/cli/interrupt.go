@@ -13,31 +13,40 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"pinyon/engine/budget"
 )
 
+// repeatedWithin is how soon after the first signal another one counts as the same. timeout(1), for example, signals
+// its child, and then the child's whole process group.
+const repeatedWithin = 500 * time.Millisecond
+
 // Interruptible returns a context that the first signal cancels. If that signal is SIGTERM, the context's cause
-// is budget.ErrTerminated. A second signal ends the program, because the first restores Go's default handling.
+// is budget.ErrTerminated. After repeatedWithin, Go's default handling is restored, so a later signal ends the program.
 func Interruptible() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	go func() {
 		defer signal.Stop(signals)
-		select {
-		case <-ctx.Done():
-		case received := <-signals:
-			if received == syscall.SIGTERM {
-				cancel(budget.ErrTerminated)
-			} else {
-				cancel(nil)
-			}
-		}
+		awaitSignal(ctx, signals, cancel)
 	}()
-	return ctx, func() {
-		signal.Stop(signals)
-		cancel(nil)
+	return ctx, func() { cancel(nil) }
+}
+
+// awaitSignal calls cancel at the first signal, and returns once that signal can no longer be repeated, or ctx has
+// ended without one.
+func awaitSignal(ctx context.Context, signals <-chan os.Signal, cancel context.CancelCauseFunc) {
+	select {
+	case <-ctx.Done():
+	case received := <-signals:
+		if received == syscall.SIGTERM {
+			cancel(budget.ErrTerminated)
+		} else {
+			cancel(nil)
+		}
+		time.Sleep(repeatedWithin)
 	}
 }
 

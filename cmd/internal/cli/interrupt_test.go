@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"os"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,4 +36,17 @@ func TestCheckAfterLoad(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSignalsAreStillCaughtJustAfterTheFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancelCause(t.Context())
+		signals := make(chan os.Signal, 1)
+		signals <- syscall.SIGTERM
+		start := time.Now() // the clock of synctest moves only when the test sleeps
+		awaitSignal(ctx, signals, cancel)
+		if caughtFor := time.Since(start); caughtFor != repeatedWithin || context.Cause(ctx) != budget.ErrTerminated {
+			t.Errorf("signals were caught for %v, and the cause is %v", caughtFor, context.Cause(ctx))
+		}
+	})
 }
