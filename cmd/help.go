@@ -50,7 +50,7 @@ func formatsText() string {
 		"UTF-16 with a byte order mark, and compressed with gzip, bzip2 or zip; \"-\" is\n" +
 		"standard input. For a Pinyon run, a Jepsen or Maelstrom store or an etcd robustness\n" +
 		"report, pass the directory.\n")
-	b.WriteString("A zip archive must hold one file, or one named like a history (history.edn).\n\n")
+	b.WriteString("A zip archive must hold one file, or just one history, named like history.edn.\n\n")
 	for _, f := range importers.Formats() {
 		fmt.Fprintf(&b, "  %-16s %s\n", f.Name, f.Doc)
 	}

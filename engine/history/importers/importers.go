@@ -201,6 +201,10 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 			return nil, nil, err
 		}
 	}
+	if plainLines[name] && mayBeCutOff(src.text) {
+		const what = "the last line has no line feed, so its end may be missing"
+		r.warnOfLeftOut(&r.UnknownLines, what, []int32{src.line(len(src.text))})
+	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)
 	h.Header.LiteralKeys = h.Header.LiteralKeys || o.literalKeys
@@ -243,6 +247,17 @@ func (s *source) applyMapping(h *history.Raw, o *Options, r *Report) error {
 // fieldForKey are the formats whose values are never [key value].
 var fieldForKey = map[string]bool{"native": true, "splitbrain": true, "porcupine-kv": true, "object-log": true, "etcd-report": true,
 	"turnpike": true, "turnpike-events": true, "table": true, "plume": true, "dbcop": true}
+
+// plainLines are the formats in which a line may end in a bare value, and whose writers end every line with a line
+// feed. Only the line feed shows that a final 12 is not the beginning of 123.
+var plainLines = map[string]bool{"jepsen-txt": true, "jepsen-log": true, "etcd-log": true, "violin": true,
+	"object-log": true, "plume": true}
+
+// mayBeCutOff reports whether text ends in neither a line feed nor a closing bracket.
+func mayBeCutOff(text string) bool {
+	text = strings.TrimRight(text, " \t")
+	return text != "" && !strings.ContainsAny(text[len(text)-1:], "\r\n)]}")
+}
 
 func blank(text string) bool { return strings.TrimSpace(text) == "" }
 

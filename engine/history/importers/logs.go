@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -91,11 +92,13 @@ func processName(t string) bool {
 // readLog reads jepsen-txt, jepsen-log and etcd-log.
 func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	var events eventList
+	var skipped []int32
 	err := src.lines(func(text string, line int32, at int) error {
 		l := cutLog(text)
 		if !l.isOp() {
 			if strings.TrimSpace(text) != "" {
 				rep.skip(line, text)
+				skipped = append(skipped, line)
 			}
 			return nil
 		}
@@ -111,14 +114,40 @@ func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	}
 	b := newBuilder(src, &events, o, rep)
 	b.supplyCalls()
-	return b.finish()
+	h, err := b.finish()
+	if err != nil {
+		return nil, err
+	}
+	if src.format == "jepsen-txt" { // Jepsen writes nothing but operations into history.txt
+		rep.warnOfLeftOut(&rep.UnknownLines, "text without :invoke, :ok, :fail or :info is left out", skipped)
+	} else {
+		rep.warnOfLeftOut(&rep.UnknownLines, "a call has no completion, and text after it is left out", afterOpenCall(h, skipped))
+	}
+	return h, nil
+}
+
+// afterOpenCall returns those of the lines that follow a call without a completion. A log has many messages between
+// its operations, but only one of these lines can be a damaged completion. A damaged call needs no such doubt, because
+// the completion that follows it is an error.
+func afterOpenCall(h *history.Raw, lines []int32) (after []int32) {
+	open := slices.IndexFunc(h.Origins, func(o history.Origin) bool { return o.DoneSeq < 0 })
+	for _, line := range lines {
+		if open >= 0 && line > h.Origins[open].Line {
+			after = append(after, line)
+		}
+	}
+	return after
 }
 
 // event reads the columns of an operation.
 func (l *logLine) event(src *source, line int32) (event, error) {
 	ev := event{line: line, kind: kinds[l.kind]}
-	if !l.complete {
+	lacksResult := l.kind == "ok" && strings.TrimSpace(l.rest) == "" // Jepsen writes nil if there is no result
+	if !l.complete || lacksResult {
 		return ev, src.errorOn(line, "an operation needs the columns process, type, f and value")
+	}
+	if cutLog(l.rest).columns {
+		return ev, src.errorOn(line, "the line has two events; put each on a line of its own")
 	}
 	process, err := parseEDNLiteral(l.process)
 	ev.process = process.Value()

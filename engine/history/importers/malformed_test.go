@@ -18,7 +18,7 @@ var malformed = map[string]string{
 	"column-that-is-no-value.txt":          `2: process 0: the value "[1" of write cannot be read: unclosed "["`,
 	"completion-that-lost-its-key.edn":     `4: process 6 completes read with nil: the key 6 of its invocation (line 1) is lost`,
 	"completion-without-invocation.edn":    `3: process 1 completes read (:ok) without having invoked it`,
-	"etcd-read-without-value.log":          `2: process 0: not in the grammar of the etcd logs: :ok :read `,
+	"etcd-read-without-value.log":          `2: an operation needs the columns process, type, f and value`,
 	"index-stands-twice.edn":               `2: process 0: duplicate :index 4 on lines 1 and 2`,
 	"info-with-a-completion-time.jsonl":    `1:1: "complete_ns" must be absent exactly when the outcome is info`,
 	"map-with-a-key-twice.edn":             `1:47: duplicate key :a in the map that starts here`,

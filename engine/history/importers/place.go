@@ -31,9 +31,14 @@ var storeFiles = [...]string{"history.edn", "history.edn.gz", "history.txt", "hi
 // maxLinks bounds how many "latest" links are followed.
 const maxLinks = 4
 
-// locate finds the history in a folder: a Pinyon bundle, a Jepsen or Maelstrom
-// store, or an etcd robustness report. In a folder above a run, "latest" or
-// "current" leads to it.
+// Locate returns the file that Load would read for a path, or the directory of an etcd robustness report.
+func Locate(path string) (string, error) {
+	p, err := locate(path)
+	return p.path, err
+}
+
+// locate finds the history in a folder: a Pinyon run, a Jepsen or Maelstrom store, or an etcd robustness report. In a
+// folder above a store, "latest" or "current" leads to it.
 func locate(path string) (place, error) {
 	if path == "-" {
 		return place{path: path}, nil
@@ -47,8 +52,13 @@ func locate(path string) (place, error) {
 		if !info.IsDir() {
 			return place{path: dir, results: resultsBeside(dir)}, nil
 		}
+		// Callers recognize a run by the path that they were given, and would judge this one by its history alone.
+		if dir != path && IsRun(dir) {
+			return place{}, &history.Error{Path: path, Msg: fmt.Sprintf(
+				"a directory of runs; name one of them, such as %s, or all, as in %s", dir, filepath.Join(filepath.Dir(dir), "*"))}
+		}
 		if p, ok := inFolder(dir); ok {
-			return p, nil
+			return p, p.refuseOtherHistories(path)
 		}
 		next := ""
 		for _, name := range [...]string{"latest", "current"} {

@@ -48,7 +48,7 @@ func TestFolders(t *testing.T) {
 		f     string // of its operation
 		lines []string
 	}{
-		{"a bundle", map[string]string{"history.jsonl": oneOwn, "history.edn": oneEDN}, "history.jsonl", "inc", []string{"history.jsonl of a Pinyon run"}},
+		{"a bundle", map[string]string{"history.jsonl": oneOwn, "README.txt": "Recorded on Monday.\n"}, "history.jsonl", "inc", []string{"history.jsonl of a Pinyon run"}},
 		{"a store", map[string]string{"history.edn": oneEDN, "history.txt": oneText, "test.jepsen": "JEPSEN", "results.edn": "{:valid? true}"}, "history.edn", "write",
 			[]string{"history.edn of a Jepsen store", "results.edn: :valid? true", "warning: history.txt is ignored: history.edn has more detail"}},
 		{"a packed store", map[string]string{"history.edn.gz": oneEDN, "history.txt": oneText}, "history.edn.gz", "write", []string{"history.edn.gz of a Jepsen store"}},

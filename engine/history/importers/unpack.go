@@ -131,7 +131,9 @@ func historyOfZip(file, data string) (*zip.File, error) {
 	switch {
 	case len(files) == 0:
 		return nil, fail("an empty zip archive")
-	case len(found) != 1:
+	case slices.ContainsFunc(files, func(f *zip.File) bool { return slices.Contains(runFiles, path.Base(f.Name)) }):
+		return nil, fail("a zip archive of a run, whose verdict needs more than its history; unpack it and pass the directory")
+	case len(found) != 1, len(files) > 1 && otherHistory(z, path.Clean(found[0].Name)) != "":
 		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), first(phrase.Each(files, func(f *zip.File) string { return f.Name })))
 	case found[0].Flags&1 != 0:
 		return nil, fail("a password-protected zip archive; unpack it and pass the history file")

@@ -558,3 +558,27 @@
   old: 'if unconfirmed >= 0 && '
   new: 'if false && '
   test: TestOneColumnForInputsAndOutputs
+
+- rule: The directory above a run is not checked as a history.
+  file: place.go
+  old: 'dir != path && IsRun(dir)'
+  new: 'false'
+  test: TestRunIsReadOnlyFromItsOwnDirectory
+
+- rule: A directory or an archive with a second history is refused.
+  file: siblings.go
+  old: 'case isCompanion(name, chosen), entry.IsDir():'
+  new: 'case true:'
+  test: TestSecondHistoryIsRefused
+
+- rule: A line of history.txt that is no operation raises a doubt.
+  file: logs.go
+  old: 'skipped = append(skipped, line)'
+  new: 'skipped = nil'
+  test: TestDamagedLineOfATextLogIsNotPassedOver
+
+- rule: A last line that may be cut inside its value raises a doubt.
+  file: importers.go
+  old: 'plainLines[name] && mayBeCutOff(src.text)'
+  new: 'false'
+  test: TestDamagedLineOfATextLogIsNotPassedOver
