@@ -16,12 +16,16 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow"
 	"pinyon/internal/pipeline/proof"
+	"pinyon/internal/pipeline/read"
 )
 
 // CheckFile checks the history at path: a file in any supported format, the
-// directory that "pinyon run" wrote, or "-" for standard input.
+// directory that "pinyon run" wrote, or "-" for standard input. A directory
+// gets the verdict of the whole run, in which a crash counts as a violation.
 func CheckFile(ctx context.Context, path string, o Options) (*Result, error) {
-	return withPublicResult(pipeline.File(ctx, path, o.internal()))
+	options := o.internal()
+	r, _ := pipeline.File(ctx, path, options) // the error is in the report
+	return withPublicResult(pipeline.ForRun(r, path, options))
 }
 
 // DryRun reads and decodes the history at path as CheckFile does, but does not check it. It reports how the history was
@@ -54,7 +58,9 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 // makes the call. For a history in Pinyon's own file format, the native format, linearizability and bounded
 // staleness are checked in bounded memory; see [Following].
 func Follow(ctx context.Context, path string, o Options, notice func(string)) (*Result, error) {
-	return withPublicResult(follow.File(ctx, path, o.internal(), o.Following.internal(notice)))
+	options := o.internal()
+	r, _ := follow.File(ctx, path, options, o.Following.internal(notice)) // the error is in the report
+	return withPublicResult(pipeline.ForRun(r, path, options))
 }
 
 // ReadFile reads a history as CheckFile does, without checking it. The model and the reading rules, such as what a
@@ -74,7 +80,13 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 // The options override the proof's model and reading rules; its level and oracles cannot be changed. If Budget or
 // MaxMemory runs out, or ctx ends, the proof is not checkable. VerifyFile does not wait for a step of the model then.
 func VerifyFile(ctx context.Context, path, proofPath string, o Options) (verify.Result, *verify.File, error) {
-	return proof.Verify(ctx, path, proofPath, o.internal())
+	result, file, err := proof.Verify(ctx, path, proofPath, o.internal())
+	if err == nil && result.Answer == verify.Accepted && file.Verdict == spec.Consistent.String() {
+		if failure := read.RefuseFailedRuns(path); failure != nil { // a proof is only about the history
+			result = verify.Result{Answer: verify.NotCheckable, Reason: failure.Error()}
+		}
+	}
+	return result, file, err
 }
 
 // The classes of errors, for [errors.Is], each with the exit status that the pinyon command gives it.

@@ -18,6 +18,7 @@ import (
 	"pinyon/cmd/internal/sweep"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/engine/history/importers"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
 )
@@ -154,10 +155,8 @@ func isBundle(dir string) error {
 	if err := check.RefuseProbe(dir); err != nil {
 		return err
 	}
-	for _, name := range []string{"run.yaml", "history.jsonl"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return nil
-		}
+	if importers.IsRun(dir) || cli.IsFile(filepath.Join(dir, "history.jsonl")) {
+		return nil
 	}
 	return cli.Usagef("%s is not the directory of a run (it has no history.jsonl) or of a sweep (no results.jsonl); "+
 		"for other histories, use pinyon check", dir)

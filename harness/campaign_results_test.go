@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/harness/internal/rundir"
 	"pinyon/harness/internal/sweep"
+	"pinyon/internal/pipeline/runfacts"
 )
 
 // refusingCampaign starts no store: each run fails at once, after it has called started.
@@ -61,7 +61,7 @@ func TestCampaignStopsWhenResultsCannotBeSaved(t *testing.T) {
 
 func TestRunWithoutItsSummaryIsNoPass(t *testing.T) {
 	dir := t.TempDir()
-	obstacle := filepath.Join(dir, rundir.SummaryFile)
+	obstacle := filepath.Join(dir, runfacts.SummaryFile)
 	must(t, os.Mkdir(obstacle, 0o755))
 	sum := &Summary{Notices: []string{"no link faults"}}
 	if sum.save(dir, nil) == nil {

@@ -21,9 +21,11 @@ import (
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/online"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
+	"pinyon/internal/pipeline/runfacts"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/internal/remark"
 	"pinyon/internal/traits"
@@ -323,10 +325,10 @@ func (s *continuousRun) saveFirstViolation(r *pipeline.Result) {
 	}
 }
 
-// save writes the faults and the summary so far, so that the run's directory has a verdict even if the run is
-// killed. The caller holds the mutex.
+// save writes the faults and the summary so far, so that the run's directory shows its failures even if the run
+// is killed. The caller holds the mutex.
 func (s *continuousRun) save() {
-	sum := &Summary{violation: s.violation}
+	sum := &Summary{violation: s.violation, undecided: runfacts.Incomplete}
 	sum.found.Run = report.Run{Unavailable: s.unavailable, Replicas: s.replicas}
 	// The summary gets the evidence and the counts of the faults. It is saved with nil for the run's error.
 	s.faults.fill(sum)
@@ -429,6 +431,9 @@ func (s *continuousRun) Sync() error {
 	// Once the archive has dropped lines, no later check of it can decide what this check could not.
 	if s.result.Kind == spec.Unknown && s.archive.Dropped() {
 		s.sum.undecided = "the check during the run left some keys undecided"
+	}
+	if v := s.result.Report.Verdict; v != nil && s.archive.Dropped() {
+		s.sum.warnings.AddRemarks(algo.Filter(v.Remarks, remark.NeedsDiscarded.Is)...)
 	}
 	return s.err
 }

@@ -19,6 +19,7 @@ import (
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/timeline"
 	"pinyon/internal/output"
+	"pinyon/internal/pipeline/runfacts"
 )
 
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
@@ -47,6 +48,7 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	defer func() { // also while a panic passes
 		err = errors.Join(err, r.release())
 		if sum != nil {
+			sum.historyLines = runfacts.HistoryLines(c.Dir)
 			err = errors.Join(err, sum.save(c.Dir, err), sum.Left)
 		}
 	}()

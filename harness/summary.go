@@ -22,6 +22,7 @@ import (
 	"pinyon/harness/internal/timeline"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/runfacts"
 	"pinyon/internal/remark"
 )
 
@@ -54,6 +55,8 @@ type Summary struct {
 	found         checks.Findings // what the checks besides the history found; their notices are in Notices
 	strict        bool            // Config.StrictFsync
 	unwritten     bool            // no node that lost power had used its data folder
+
+	historyLines int64 // 0 until the run has ended
 
 	moments map[string]int // how many lines of the logs matched each moment of the claim
 
@@ -205,10 +208,7 @@ func (s *Summary) interruption() string {
 
 // markIncomplete writes the summary that stands until the final one replaces it, so that a killed run cannot pass.
 func (c *Config) markIncomplete() {
-	if c.Endless != nil { // a continuous run has no planned end, and saves its summary as it goes
-		return
-	}
-	_ = (&Summary{undecided: rundir.Incomplete}).save(c.Dir, nil) // the final summary reports a disk that is full
+	_ = (&Summary{undecided: runfacts.Incomplete}).save(c.Dir, nil) // the final summary reports a disk that is full
 }
 
 // warnAboutFaults adds to run that no write succeeded inside the faults, or that they caused no failover.
@@ -236,6 +236,7 @@ func (s *Summary) toRun(failure error) *report.Run {
 		run.Disk = append(run.Disk, e.Disk...)
 	}
 	run.Statistics = s.Statistics
+	run.HistoryLines = s.historyLines
 	if failure != nil {
 		run.Error = phrase.OneLine(failure.Error())
 	}
@@ -252,13 +253,13 @@ func (s *Summary) toRun(failure error) *report.Run {
 
 // save writes the run's summary file into dir.
 func (s *Summary) save(dir string, failure error) error {
-	return rundir.SaveSummary(dir, s.toRun(failure))
+	return runfacts.SaveSummary(dir, s.toRun(failure))
 }
 
 // ReadRun reads what the folder of a run adds to the verdict on its history. A damaged
 // file is a *history.Error.
 func ReadRun(dir string) (*report.Run, error) {
-	if run, err := rundir.ReadSummary(dir); run != nil || err != nil {
+	if run, err := runfacts.ReadSummary(dir); run != nil || err != nil {
 		return run, err
 	}
 	list, err := ReadFaults(dir) // an earlier release made the run

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // aboutPairs is what any hard order constrains: the order of the writes, and which of them a read saw.
@@ -84,6 +85,7 @@ func (d *document) statementsOfFacts() (list []order.Statement) {
 		s := keyStatement(key, value, about)
 		s.WriteHints = ofWrites
 		s.ReadHints = ofReads
+		s.ReachesFarBack = key == "unique" && !d.sortsByUnique() || key == readsFromRule && !d.readsFrom.grows
 		s.IsOptional = d.inGo // a built-in oracle says by itself which of its hints it needs
 		list = append(list, s)
 	}
@@ -117,6 +119,12 @@ func (d *document) statementsOfFacts() (list []order.Statement) {
 		add("counts_changes", d.changes, order.AboutOrder|order.AboutNumbering, []string{d.changes}, nil)
 	}
 	return list
+}
+
+// sortsByUnique reports whether two writes that break unique have the same place in a hard order of all writes.
+func (d *document) sortsByUnique() bool {
+	isUnique := func(hint part) bool { return slices.Contains(partNames(d.unique), hint.name) }
+	return d.hasHardOrderBy() && d.orderBy.only == nil && algo.All(d.orderBy.write, isUnique)
 }
 
 // statementsOfDesign returns a statement for each setting that d has, with the value that is in force.

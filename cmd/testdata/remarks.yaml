@@ -479,6 +479,11 @@ moves-untested:
   test: harness TestARunWithoutAMoveHasACaveat
   asserts: --allow moves-untested
 
+needs-discarded:
+  status: 3
+  test: internal/pipeline/follow TestConflictWithADiscardedOperationIsNoPass
+  asserts: remark.NeedsDiscarded.In
+
 new-errors:
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
@@ -858,6 +863,11 @@ rule-never-applies:
 run:
   script: run-advice
   asserts: notice +a run does not take --numeric
+
+run-failed:
+  status: 65
+  script: whole-runs
+  asserts: run-failed
 
 sessions-split:
   status: 65

@@ -35,6 +35,8 @@ type Run struct {
 	// Violation describes a violation that a continuous run found earlier. Such a run deletes old parts of
 	// its history, so the rest may no longer show it.
 	Violation string `json:"violation,omitempty"`
+	// HistoryLines is how many lines the history had when the run ended. Runs of earlier releases have 0.
+	HistoryLines int64 `json:"history_lines,omitempty"`
 	// Remarks say what the run has left untested, and what else its reader should know.
 	spec.Remarks `json:"-"`
 	// Require and Allow are those of the check of the history. They decide which warnings of the run a pass may have.

@@ -22,6 +22,9 @@ type Statement struct {
 	WriteHints, ReadHints []string
 	// IsOptional says that the user has not asked for the statement. A pass stands even if it cannot be applied.
 	IsOptional bool
+	// ReachesFarBack says that two operations with equal hints can break the statement without contradicting the hard
+	// order of the oracle. A check that discards old operations must then remember their hints.
+	ReachesFarBack bool
 
 	_ struct{}
 }

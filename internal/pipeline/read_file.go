@@ -15,6 +15,8 @@ import (
 	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/read"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -33,7 +35,11 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}
-	if question := o.Policy().Ask(explain.LostInConversion(input, &o)); question != nil {
+	doubts := explain.LostInConversion(input, &o)
+	if failure := read.RefuseFailedRuns(path); failure != nil {
+		doubts = append(doubts, remark.RunFailed.Warning("the run did not pass", failure.Error()))
+	}
+	if question := o.Policy().Ask(doubts); question != nil {
 		return nil, nil, errs.Classify(errs.Malformedf(
 			"%s: a check of the converted history would not know of these doubts:\n  %w",
 			o.Title(path), question))

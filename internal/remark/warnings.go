@@ -43,7 +43,9 @@ var (
 	KeylessOperations = question("keyless-operations", Passes, AnyWindow,
 		"Some operations have no key, and were checked as an object of their own.")
 	LinesSkipped = question("lines-skipped", AnyVerdict, AnyWindow,
-		"An empty `skip=` left out lines of a table, and the verdict assumes that none of them is an operation.")
+		"Lines of a table or a text log were left out or may be cut off, and the verdict assumes that this hides no operation.")
+	RunFailed = question("run-failed", Passes, NoWindow,
+		"`convert` was given a run that did not pass, which a check of its output might not show.")
 	TitleSkipped = ambiguity("title-skipped", AnyVerdict, AnyWindow,
 		"Text above the header of a table was left out, and may be an operation.")
 	WriteIgnored = ambiguity("write-ignored", Violations, LastWindow,
@@ -139,6 +141,8 @@ var (
 		"Most calls of some operation lack the hints that its other calls have.")
 	HintsStartLate = unchecked("hints-start-late", Passes, WholeHistory,
 		"Only a part of a followed history has hints, and reads in the rest match several writes.")
+	NeedsDiscarded = unchecked("needs-discarded", Passes, WholeHistory,
+		"The id, process or hints of an operation may conflict with one that `--follow` has discarded.")
 	AmbiguousReads = unchecked("ambiguous-reads", Passes, AtLeast,
 		"The history has hints, but some reads have no usable one, and match several writes.")
 	OracleUnused = question("oracle-unused", Passes, AnyWindow,

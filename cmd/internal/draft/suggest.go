@@ -79,7 +79,7 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 			Notices: notices,
 		}, nil
 	}
-	if r.Kind == spec.Violation {
+	if r.Report.Verdict.Kind == spec.Violation { // r.Kind would also count a crash in a run
 		why := "the history violates " + level.Name +
 			" even without hints; use a history from a correct run, or pass a level that it satisfies with --level"
 		return Suggestion{Kind: spec.Violation, Why: why, Notices: notices}, nil

@@ -19,15 +19,17 @@ import (
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
+	"pinyon/engine/history/importers"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/output"
+	"pinyon/internal/pipeline/runfacts"
 	"pinyon/internal/reading"
 	"pinyon/internal/remark"
 )
 
 // VerdictFile is the name of the verdict's file in a run's directory.
-const VerdictFile = "verdict.json"
+const VerdictFile = runfacts.VerdictFile
 
 // addRunFacts adds the crashes, faults and remarks of the run in dir to the result of checking its history with the
 // options o. The result then stands for the whole run.
@@ -90,8 +92,7 @@ func runDirOf(path string) string {
 // CheckPath is what "pinyon check" does with one path. The directory of a run gets the verdict of that run. Its history
 // file is checked like any other, but with a notice if the run had another verdict.
 func CheckPath(ctx context.Context, console *cli.Console, o *check.Options, path string) report.Input {
-	// A run writes its schedule at the start, and its faults at the end.
-	if cli.IsFile(filepath.Join(path, "schedule.jsonl")) || cli.IsFile(filepath.Join(path, "faults.jsonl")) {
+	if importers.IsRun(path) {
 		return Recheck(ctx, console, o, path)
 	}
 	result := check.File(ctx, console, o, path)

@@ -144,7 +144,7 @@ func importWarningsFor(verdict spec.Kind, imported *importers.Report) (warnings 
 	default:
 		return nil
 	}
-	add(remark.LinesSkipped, "some lines of the table were left out", imported.UnknownLines...)
+	add(remark.LinesSkipped, "some text that may be an operation was left out", imported.UnknownLines...)
 	add(remark.TitleSkipped, "the text above the header was left out", imported.Titles...)
 	return warnings
 }
@@ -176,8 +176,8 @@ func noteAbortedReads(r *decide.Result, imported *importers.Report) {
 // the whole history.
 func AdaptToTruncation(r *decide.Result, path string, input *interpret.Input, err error) error {
 	switch {
-	// Package read sets InitialUnknown if something was dropped. Find is "" unless path has segments.
-	case !input.Claim.InitialUnknown || segments.Find(path) == "":
+	// Package read sets InitialUnknown if something was dropped.
+	case !input.Claim.InitialUnknown || !segments.In(path):
 	case errors.Is(err, models.ErrNeedsInitial):
 		return read.NeedsBeginningError(path, "model "+r.Definitions.Model.Name)
 	case err == nil:

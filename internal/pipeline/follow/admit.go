@@ -64,6 +64,8 @@ func (s *stream) noteCall(w *window, i int) *keyState {
 	l := w.callLine(i)
 	f := s.files[l.file]
 	k := s.keyNamed(w.Key(i))
+	s.noteID(f, l)
+	s.checkProcess(f, l, w.call(i))
 	// The one line of an operation that timed out is written long after its call, which says nothing of other lines.
 	isOneLineTimeout := w.Outcome(i) == history.Info && w.opLines[i].done == w.opLines[i].call
 	if w.call(i) < f.latestCall && !isOneLineTimeout {
@@ -92,6 +94,9 @@ func (s *stream) noteCompletion(w *window, i int) {
 	if w.callLine(i).overdue {
 		id, _ := l.identify()
 		delete(s.overdueCalls, id)
+		if call := w.callLine(i); call.end != history.Never { // the process may go on after all
+			s.files[l.file].processes.busyUntil[call.process] = call.end
+		}
 	}
 	// Remember what later windows need in order to be decoded like the whole history: the list that the operation
 	// took out of a queue, if any, and the operation itself if it is the first of its kind (reading.go).

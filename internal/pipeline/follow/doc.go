@@ -43,8 +43,8 @@
 // A register's pending writes that nobody has seen are withheld from the window, since leaving them out can only make a
 // key fail. A key that does not pass gets them back, with the lines that were dropped last, and is checked again.
 // Operations are discarded only if the model reads each operation without regard to the others
-// (spec.Subject.Separable). Order between keys, and what an oracle says beyond a total order, is not kept for discarded
-// operations.
+// (spec.Subject.Separable). Rules that compare operations however far apart they are, such as that ids differ, are kept
+// by recurring.go. A chain of order across keys is not kept for discarded operations.
 //
 // A window must be decoded as the whole history would be, so the model is also shown one sample of each shape of
 // operation (reading.go). TestWindowEqualsWhole compares the verdict of the window with that of the whole.

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
 	"pinyon/internal/pipeline/internal/merge"
+	"pinyon/internal/pipeline/read"
 )
 
 const (
@@ -63,7 +65,8 @@ type follower struct {
 	Options
 	userOptions  pipeline.Options // what to check, as the caller gave it
 	noticesGiven map[string]bool
-	isComplete   bool // the input has ended, and no line is missing
+	isComplete   bool  // the input has ended, and no line is missing
+	truncation   error // says which input has ended inside a line, or is nil
 }
 
 // File checks the history at path as it grows, together with the files of o.Together. It returns at the first
@@ -89,6 +92,9 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 	settle := func(r *pipeline.Result, err error) (*pipeline.Result, error) {
 		if err != nil {
 			return r, err
+		}
+		if f.truncation != nil && r.Kind != spec.Violation { // the rest of the line may have been a violation
+			return pipeline.Failed(title, f.truncation)
 		}
 		return r, pipeline.Settle(r, o.Policy())
 	}
@@ -123,6 +129,9 @@ func openTails(path string, o *pipeline.Options) (tails []*tail, err error) {
 	paths := []string{path}
 	if len(o.Together) > 0 {
 		if paths, err = merge.DistinctFiles(append(paths, o.Together...)); err != nil {
+			return nil, err
+		}
+		if err := read.RefuseFailedRuns(paths...); err != nil {
 			return nil, err
 		}
 	}
@@ -163,5 +172,9 @@ func (f *follower) lastLine(ctx context.Context, t *tail, hasLines bool) (last s
 		return last, unfinished
 	}
 	f.notify("ignored the incomplete last line")
+	if unfinished == nil {
+		const format = "%s: truncated last line: the input ended inside it; let the writer finish each line"
+		f.truncation = errs.Malformedf(format, t.path)
+	}
 	return "", cmp.Or(unfinished, errs.ErrMalformed)
 }

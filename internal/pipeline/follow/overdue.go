@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -25,6 +26,16 @@ func (l *line) identify() (call callID, outcome string) {
 	}
 	_ = json.Unmarshal([]byte(l.text), &fields) // the parser has accepted the line
 	return callID{file: l.file, id: fields.ID}, fields.Outcome
+}
+
+// statesID reports whether l has the field id.
+func (l *line) statesID() bool {
+	if !strings.Contains(l.text, `"id"`) {
+		return false
+	}
+	var fields struct{ ID *int64 }
+	_ = json.Unmarshal([]byte(l.text), &fields) // the parser has accepted the line
+	return fields.ID != nil
 }
 
 // noteOverdue remembers a call that is taken to have timed out.

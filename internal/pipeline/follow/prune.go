@@ -20,10 +20,9 @@ import (
 // largeKeyOps is how many operations a key may keep before the user is told that memory grows.
 const largeKeyOps = 1 << 15
 
-// orderWithinWindows is what a pass assumes if there are hints, or if the keys cannot be checked one by one. A cut
-// does not carry all such order over to later windows.
-const orderWithinWindows = "no violation needs the hints, or the order across keys, " +
-	"of operations that were never in memory together"
+// orderWithinWindows is what a pass assumes if the keys cannot be checked one by one. A cut keeps the greatest hints,
+// but not all order that leads through discarded operations from one key to another.
+const orderWithinWindows = "no violation needs a chain of order across keys that leads through discarded operations"
 
 // pruner holds the state for discarding operations from one checked window. Its methods name an operation by its
 // index x in view.
@@ -80,7 +79,11 @@ func (s *stream) prune(ctx context.Context, c *windowCheck, passed []passedKey, 
 	}
 	// Record which guessed oracle, if any, was in force for these cuts.
 	s.noteCut(c, before)
-	if len(c.Definitions.Oracles) > 0 || !c.Report.Verdict.Split && len(p.view.KeyName) > 1 {
+	if rule := p.cutter.RuleWithoutAnchor(p.dropped, p.viewTime(p.readHorizon)); rule != "" {
+		s.totals.Partial = true
+		s.warnOfDiscarded("later hints cannot be compared with some that were discarded (%s)", rule)
+	}
+	if !c.Report.Verdict.Split && len(p.view.KeyName) > 1 {
 		s.assume(orderWithinWindows)
 	}
 }

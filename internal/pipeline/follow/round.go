@@ -79,6 +79,7 @@ func (s *stream) checkAndPrune(ctx context.Context, final bool) (checks []*windo
 			passed, failed := s.recordPasses(c)
 			passed, disputes := s.takeEvidence(c, passed) // for or against a guessed oracle; see guess.go
 			problems = slices.Concat(problems, failed, disputes)
+			s.checkHints(c)
 			s.measureLags(ctx, w, c) // how stale the reads were, for the totals
 			// A cut holds only under the chosen reading of the results. It could make another reading fail, and so
 			// turn an ambiguity into a violation.

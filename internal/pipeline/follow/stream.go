@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/order"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
@@ -78,8 +79,9 @@ type stream struct {
 	beginning       *history.Raw // the first operations; nil until discarding begins
 	refutedReadings []string     // by their flags
 
-	overdueCalls map[callID]line // see overdue.go
-	requests     knownRequests   // see requests.go
+	overdueCalls map[callID]line       // see overdue.go
+	requests     knownRequests         // see requests.go
+	pastHints    map[string]*numberSet // by statement of an oracle; see recurring.go
 
 	guess   guessState // about an oracle that nobody named; see guess.go
 	remarks remarks    // the warnings and notices of earlier windows
@@ -101,6 +103,10 @@ type inputFile struct {
 	progress      int64 // all calls up to this time have been read, apart from lateness
 	lateness      int64 // how far its calls have lately been out of order
 	idle          bool  // it had no new lines at the last reading
+
+	// These are about all its operations so far; see recurring.go.
+	ids       numberSet
+	processes pastProcesses
 
 	lastHeard time.Time // when it last had new lines
 	silent    bool      // it has been idle for so long that the other files no longer wait for it
@@ -130,7 +136,9 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		if reading.Rewrites(f.userOptions.Answers) || reading.Rewrites(h.Header.Answers) {
 			return nil, errors.New("--answer needs the whole history")
 		}
-		s.files = append(s.files, &inputFile{tail: t, header: header, lineCount: 1, latestCall: longAgo, progress: longAgo})
+		s.files = append(s.files, &inputFile{
+			tail: t, header: header, lineCount: 1, latestCall: longAgo, progress: longAgo, processes: newPastProcesses(),
+		})
 	}
 	// A window is a history in memory, to which the options for reading files do not apply, except for Async,
 	// which lets a process have several calls in flight.
@@ -164,6 +172,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		s.windowOptions.Definitions.Model.Bind = s.bindWithSamples
 	}
 	s.overdueCalls = map[callID]line{}
+	s.pastHints = map[string]*numberSet{}
 	s.recheckedOps = map[*keyState]int{}
 	s.requests = knownRequests{all: map[digest]knownRequest{}, doubtful: map[digest]*doubtfulRequest{}}
 	s.guess = newGuessState()
@@ -192,6 +201,10 @@ func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 		return "model " + d.Model.Name + " needs the whole history"
 	case bound == nil && d.Level.Name != "linearizable" || isFromFile:
 		return "level " + d.Level.Name + " needs the whole history"
+	}
+	// A bound on the lag of a replica goes by the greatest position of any write, which a cut may discard.
+	if i := slices.IndexFunc(d.Oracles, func(o order.Oracle) bool { return o.Bound != nil }); i >= 0 {
+		return "oracle " + d.Oracles[i].Name + " needs the whole history"
 	}
 	// Order is the level's function that orders operations. OldStates says that the level lets a stale read see an
 	// earlier state, instead of moving the read back in time.

@@ -10,11 +10,11 @@ import (
 	"io"
 	"math"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
 
+	"pinyon/engine/history/importers"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -54,14 +54,14 @@ func newTail(path string) *tail {
 	return &tail{path: path, stopAt: math.MaxInt64, pieceSize: defaultPieceSize}
 }
 
-// openTail opens a file, a named pipe, or the history in the directory of a run of the test harness. The path "-"
+// openTail opens a file, a named pipe, or the history in a directory, such as that of a run. The path "-"
 // means stdin, or os.Stdin if that is nil.
 func openTail(path string, stdin io.Reader) (t *tail, err error) {
 	t = newTail(path)
 	input := stdin
 	if path != "-" {
-		if info, err := os.Stat(path); err == nil && info.IsDir() {
-			t.path = filepath.Join(path, "history.jsonl")
+		if t.path, err = importers.Locate(path); err != nil {
+			return nil, err
 		}
 		if t.file, err = os.Open(t.path); err != nil {
 			return nil, err

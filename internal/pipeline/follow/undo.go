@@ -34,6 +34,9 @@ func (s *stream) removeMarkedLines(w *window, before map[*keyState]cutState) {
 	entry := undoEntry{lines: s.roomForLines(leaving), before: before}
 	kept := s.lines[:0]
 	for i, l := range s.lines {
+		if w.destinations[i] != staysInWindow {
+			s.noteLeaving(&l)
+		}
 		switch to := w.destinations[i]; to {
 		case staysInWindow:
 			if leaving > 0 {

@@ -41,14 +41,20 @@ type line struct {
 	key      *keyState // nil for a note, and until the line has been in a round
 	opNumber int64     // of a call: which operation of its file it is, from 1; 0 until it has been parsed
 	expires  int64     // of a pending operation that has left the window: when it can no longer take effect
+	id       int64     // of a call: that of its operation in the whole file
+	// process and end are those of a call, whose end is history.Never while it is pending. process is history.Absent if
+	// it may have several calls at once.
+	process history.Value
+	end     int64
 	// removedList is the list that this completion took out of a queue, or history.Absent; see queue.go.
 	removedList history.Value
 
-	consumed    bool // of a line in the undo log: it moves on to keyState.consumed
-	overdue     bool // it is a call that was taken to have timed out; see overdue.go
-	ownsText    bool // text shares no memory with other lines
-	counted     bool // it completes an operation whose outcome has been added to the totals
-	lagMeasured bool // it calls a read whose lag has been added to the totals
+	consumed        bool // of a line in the undo log: it moves on to keyState.consumed
+	overdue         bool // it is a call that was taken to have timed out; see overdue.go
+	ownsText        bool // text shares no memory with other lines
+	counted         bool // it completes an operation whose outcome has been added to the totals
+	hintsRemembered bool // it calls an operation whose hints are in stream.pastHints
+	lagMeasured     bool // it calls a read whose lag has been added to the totals
 
 	isRemembered bool // it calls an attempt whose answer is in stream.requests
 	isLateRetry  bool // it calls a retry of a request that was answered and discarded, and is not checked
@@ -103,7 +109,7 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 		if err != nil {
 			return nil, withRealLineNumbers(err, int32(file), lines[from:to])
 		}
-		w.addPiece(f, h, from)
+		w.addPiece(f, h, from, s.userOptions.Parse.Async)
 		w.pieces = append(w.pieces, h)
 		from = to
 	}
@@ -146,7 +152,8 @@ func sortLines(lines []line) {
 
 // addPiece records the lines of the operations and notes of h, which was parsed from the lines of f that start at
 // w.lines[from]. It also gives h the line numbers and the operation ids that a check of the whole file would show.
-func (w *window) addPiece(f *inputFile, h *history.Raw, from int) {
+// isAsync says that a process may have several calls in flight.
+func (w *window) addPiece(f *inputFile, h *history.Raw, from int, isAsync bool) {
 	indexOf := func(parsedNumber int32) int32 { return int32(from) + parsedNumber - firstBodyLine }
 	realNumber := func(index int32) int32 {
 		if n := w.lines[index].number; n <= math.MaxInt32 {
@@ -155,10 +162,7 @@ func (w *window) addPiece(f *inputFile, h *history.Raw, from int) {
 		return 0 // "no line": reports then name the operation by its id
 	}
 	w.opLines = slices.Grow(w.opLines, h.Len())
-	hasDefaultIDs := h.IDs == nil
-	if hasDefaultIDs {
-		h.IDs = make([]int64, h.Len())
-	}
+	ids := make([]int64, h.Len())
 	for i := range h.Origins {
 		origin := &h.Origins[i] // its Seq and DoneSeq count the lines after the header, from 0
 		at := opLines{call: indexOf(origin.Line), done: -1}
@@ -166,7 +170,16 @@ func (w *window) addPiece(f *inputFile, h *history.Raw, from int) {
 		if call.opNumber == 0 {
 			f.opCount++
 			call.opNumber = f.opCount
+			call.id = idInFile(h, i, call)
 			f.hasOneLineOps = f.hasOneLineOps || isOneLineOp(h, i)
+		}
+		ids[i] = call.id
+		if !isAsync {
+			call.process = h.Processes[h.Process(i)]
+		}
+		call.end = history.Never
+		if h.Outcome(i) != history.Info {
+			call.end = h.Return(i) + h.Header.TimeOrigin
 		}
 		origin.Line = realNumber(at.call)
 		origin.Seq = origin.Line - firstBodyLine
@@ -176,10 +189,8 @@ func (w *window) addPiece(f *inputFile, h *history.Raw, from int) {
 			origin.DoneSeq = origin.DoneLine - firstBodyLine
 		}
 		w.opLines = append(w.opLines, at)
-		if hasDefaultIDs {
-			h.IDs[i] = call.opNumber - 1
-		}
 	}
+	h.IDs = ids
 	for i := range h.Notes {
 		index := indexOf(int32(h.Notes[i].Line))
 		w.noteLines = append(w.noteLines, index)

@@ -9,10 +9,12 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/merge"
+	"pinyon/internal/pipeline/runfacts"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/models"
@@ -27,21 +29,48 @@ func takesOnlyTransactions(model models.Entry) bool {
 // set, is a reader that takes the place of the file at path.
 func History(ctx context.Context, path string, o *settings.Options) (*history.Raw, *importers.Report, error) {
 	how := importerOptions(ctx, o)
-	if dir := segments.Find(path); len(o.Together) == 0 && how.Content == nil && dir != "" {
-		return readSegments(o, dir, how)
+	if len(o.Together) == 0 && how.Content == nil && segments.In(path) {
+		return readSegments(o, path, how)
 	}
 	if len(o.Together) > 0 {
-		return merge.Files(append([]string{path}, o.Together...), how, o.OverriddenFields())
+		paths := append([]string{path}, o.Together...)
+		if err := RefuseFailedRuns(paths...); err != nil {
+			return nil, nil, err
+		}
+		return merge.Files(paths, how, o.OverriddenFields())
 	}
-	h, report, err := importers.Load(path, how)
+	h, imported, err := importers.Load(path, how)
 	if err != nil || !h.Header.LacksVersions || h.Header.Initial == history.Absent {
-		return h, report, err
+		return h, imported, err
 	}
 	if stated := h.Header.Initial; o.InitUnknown || cmp.Or(o.Init, stated) != stated {
 		return nil, nil, errs.Usagef("--init: the conditions in %s were converted for the initial value %s; "+
 			"check the original log instead", path, stated.Text())
 	}
-	return h, report, nil
+	return h, imported, nil
+}
+
+// RefuseFailedRuns returns an error if one of the paths is a run that cannot pass, whatever its history says. It serves
+// the uses of a history that would lose the facts about the run, such as converting or merging it.
+func RefuseFailedRuns(paths ...string) error {
+	for _, dir := range algo.Filter(paths, importers.IsRun) {
+		run, err := runfacts.ReadSummary(dir)
+		if err != nil {
+			return err
+		}
+		if run == nil { // it is of an early release, and complete
+			continue
+		}
+		why := cmp.Or(run.Error, run.Unknown, run.Vacuous)
+		if failure := run.WorstFailure(); failure != nil {
+			why = failure.Text
+		}
+		if why != "" {
+			return errs.Malformedf("%s: the run did not pass, whatever its history says (%s); "+
+				"to use only the history, name its file", dir, why)
+		}
+	}
+	return nil
 }
 
 // vocabulary is the operations of a model, as the reader of tables asks for them.

@@ -51,17 +51,6 @@ func In(dir string) bool {
 	return err == nil
 }
 
-// Find returns dir if it is a directory of segments, or dir/latest, the latest of several runs, if that is one.
-// Otherwise it returns "".
-func Find(dir string) string {
-	for _, dir := range []string{dir, filepath.Join(dir, "latest")} {
-		if In(dir) {
-			return dir
-		}
-	}
-	return ""
-}
-
 // Open returns the header, the carried lines and the complete lines of the segments in dir.
 func Open(dir string) (r io.Reader, cut Cut, err error) {
 	// A missing file may be a segment that the writer dropped after the head was read, so try again.

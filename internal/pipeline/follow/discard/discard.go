@@ -94,6 +94,35 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 	return w
 }
 
+// RuleWithoutAnchor returns the name of a hint clock that would lose its anchor if the marked operations were dropped,
+// or "". A later operation could then precede a dropped one by its hint, and no check would notice. Each group of the
+// clock, such as a shard, needs its own anchor: an operation that stays, has returned before the horizon, and has a
+// hint at least as great as any that is dropped.
+func (w *Window) RuleWithoutAnchor(dropped []bool, horizon int64) string {
+	for _, source := range w.hintOrder {
+		c, isClock := source.Relation.(*order.Clock)
+		if !isClock {
+			continue
+		}
+		_, in := clockSides(c)
+		greatestKept := map[int32]int64{}
+		for x := range int32(w.view.N) {
+			if kept, known := greatestKept[c.GroupOf(x)]; !dropped[x] && w.end(x) < horizon && (!known || kept < in(x)) {
+				greatestKept[c.GroupOf(x)] = in(x)
+			}
+		}
+		for x := range int32(w.view.N) {
+			if !dropped[x] || w.view.Info[x] || !hasHint(c, x) {
+				continue
+			}
+			if kept, known := greatestKept[c.GroupOf(x)]; !known || kept < in(x) {
+				return source.Name
+			}
+		}
+	}
+	return ""
+}
+
 // IsRegister reports whether the model says which values its operations read and write.
 func (w *Window) IsRegister() bool { return w.capabilities.Tokens != nil && w.view.Read != nil }
 

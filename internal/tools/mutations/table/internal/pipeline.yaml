@@ -36,3 +36,9 @@
   new: 'false {'
   test: TestScripts/convert-warnings
   package: cmd
+
+- rule: CheckFile gives the directory of a run the verdict of that run.
+  file: runs.go
+  old: 'r.Kind = verdict.Kind()'
+  new: '_ = verdict'
+  test: TestCheckFileGivesTheVerdictOfTheWholeRun

@@ -155,3 +155,33 @@
   old: 'isRefuted = s.keysFailUnder(ctx, keys, r, true /* lenient */)'
   new: 'isRefuted = false'
   test: TestDiscardedAnswersMayBeMisread
+
+- rule: The id of a discarded operation must not recur.
+  file: recurring.go
+  old: 'f.ids.add(id)'
+  new: '_ = id'
+  test: TestConflictWithADiscardedOperationIsNoPass
+
+- rule: A process must not continue after a discarded timeout.
+  file: recurring.go
+  old: 'past.retired.add(processNumber(l.process))'
+  new: '_ = l'
+  test: TestConflictWithADiscardedOperationIsNoPass
+
+- rule: A unique hint of a discarded write must not recur.
+  file: recurring.go
+  old: 'past.add(n)'
+  new: '_ = n'
+  test: TestConflictWithADiscardedOperationIsNoPass
+
+- rule: Hints that lose their anchor keep a stream from passing.
+  file: prune.go
+  old: 'p.viewTime(p.readHorizon)); rule != ""'
+  new: 'p.viewTime(p.readHorizon)); false'
+  test: TestShardWhoseHintsAreAllDiscardedIsNoPass
+
+- rule: A pipe that closes inside a line is no pass.
+  file: follow.go
+  old: 'f.truncation != nil &&'
+  new: 'false &&'
+  test: TestPipeThatClosesInsideALineIsNoPass
