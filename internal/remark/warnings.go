@@ -44,7 +44,7 @@ var (
 		"Some operations have no key, and were checked as an object of their own.")
 	LinesSkipped = question("lines-skipped", AnyVerdict, AnyWindow,
 		"Lines of a table or a text log were left out or may be cut off, and the verdict assumes that this hides no operation.")
-	RunFailed = question("run-failed", Passes, NoWindow,
+	RunFailed = question("run-failed", Passes, AnyWindow,
 		"`convert` was given a run that did not pass, which a check of its output might not show.")
 	TitleSkipped = ambiguity("title-skipped", AnyVerdict, AnyWindow,
 		"Text above the header of a table was left out, and may be an operation.")
