@@ -121,10 +121,15 @@ func (d *document) statementsOfFacts() (list []order.Statement) {
 	return list
 }
 
-// sortsByUnique reports whether two writes that break unique have the same place in a hard order of all writes.
+// sortsByUnique reports whether two writes that break unique have the same place in a hard order of all writes, and
+// no read can share that place.
 func (d *document) sortsByUnique() bool {
+	if !d.hasHardOrderBy() || d.orderBy.only != nil {
+		return false
+	}
 	isUnique := func(hint part) bool { return slices.Contains(partNames(d.unique), hint.name) }
-	return d.hasHardOrderBy() && d.orderBy.only == nil && algo.All(d.orderBy.write, isUnique)
+	tiesWithReads := d.orderBy.read != nil && d.orderBy.ties == Concurrent
+	return algo.All(d.orderBy.write, isUnique) && !tiesWithReads
 }
 
 // statementsOfDesign returns a statement for each setting that d has, with the value that is in force.

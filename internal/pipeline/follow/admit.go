@@ -95,7 +95,7 @@ func (s *stream) noteCompletion(w *window, i int) {
 		id, _ := l.identify()
 		delete(s.overdueCalls, id)
 		if call := w.callLine(i); call.end != history.Never { // the process may go on after all
-			s.files[l.file].processes.busyUntil[call.process] = call.end
+			s.files[l.file].processes.active[call.process] = pastProcess{busyUntil: call.end, client: call.client}
 		}
 	}
 	// Remember what later windows need in order to be decoded like the whole history: the list that the operation

@@ -1,11 +1,12 @@
 package follow
 
-// Some rules compare two operations however far apart they are: ids must differ, a process makes one call at a time
-// and none after a timeout, and an oracle may say that a hint is unique or names a write. The check of a window applies
-// them only within that window. This file remembers enough of the discarded operations to notice a new one that may
-// break such a rule. The stream cannot show the two together, so it warns, and gives no pass.
+// Some rules compare two operations however far apart they are: ids must differ, a process has one client, makes
+// one call at a time and none after a timeout, and an oracle may say that a hint is unique or names a write. The check
+// of a window applies them only within that window. This file remembers enough of the discarded operations to notice a
+// new one that may break such a rule. The stream cannot show the two together, so it warns, and gives no pass.
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"maps"
@@ -50,16 +51,21 @@ func idInFile(h *history.Raw, i int, call *line) int64 {
 
 // pastProcesses is what the operations that have left the window say about the processes of a file.
 type pastProcesses struct {
-	busyUntil map[history.Value]int64 // the latest return of each process, or Never if its call is still open
-	retired   numberSet               // the processes that have had a timeout
+	active  map[history.Value]pastProcess
+	retired numberSet // the processes that have had a timeout
 
-	// To keep busyUntil small, returns before forgottenUntil are removed whenever it has grown to forgetAt entries.
+	// Whenever active has grown to forgetAt entries, it loses the processes that were free before forgottenUntil.
 	forgottenUntil int64
 	forgetAt       int
 }
 
+type pastProcess struct {
+	busyUntil int64 // its latest return, or history.Never if a call is still open
+	client    history.Value
+}
+
 func newPastProcesses() pastProcesses {
-	return pastProcesses{busyUntil: map[history.Value]int64{}, forgottenUntil: longAgo, forgetAt: 1 << 16}
+	return pastProcesses{active: map[history.Value]pastProcess{}, forgottenUntil: longAgo, forgetAt: 1 << 16}
 }
 
 func processNumber(process history.Value) number {
@@ -77,30 +83,34 @@ func (s *stream) noteLeaving(l *line) {
 	past := &s.files[l.file].processes
 	if l.end == history.Never && !l.overdue {
 		past.retired.add(processNumber(l.process))
-		delete(past.busyUntil, l.process)
-	} else if until, known := past.busyUntil[l.process]; !known || until < l.end {
-		past.busyUntil[l.process] = l.end
+		delete(past.active, l.process)
+	} else if p, known := past.active[l.process]; !known || p.busyUntil < l.end {
+		past.active[l.process] = pastProcess{busyUntil: l.end, client: cmp.Or(l.client, p.client)}
 	}
-	if len(past.busyUntil) >= past.forgetAt {
+	if len(past.active) >= past.forgetAt {
 		past.forgottenUntil = max(past.forgottenUntil, s.present()-int64(s.longestCall()))
-		maps.DeleteFunc(past.busyUntil, func(_ history.Value, until int64) bool { return until < past.forgottenUntil })
-		past.forgetAt = max(past.forgetAt, 2*len(past.busyUntil))
+		maps.DeleteFunc(past.active, func(_ history.Value, p pastProcess) bool { return p.busyUntil < past.forgottenUntil })
+		past.forgetAt = max(past.forgetAt, 2*len(past.active))
 	}
 }
 
-// checkProcess warns if the process of the new call l was not free at the time of that call.
+// checkProcess warns if the process of the new call l was not free at the time of that call, or had another client.
 func (s *stream) checkProcess(f *inputFile, l *line, call int64) {
 	if l.process == history.Absent {
 		return
 	}
 	past := &f.processes
 	process := processNumber(l.process)
-	until, known := past.busyUntil[l.process]
+	p, known := past.active[l.process]
 	if !known {
-		until = past.forgottenUntil
+		p.busyUntil = past.forgottenUntil
+	}
+	if l.client != history.Absent && p.client != history.Absent && l.client != p.client {
+		s.warnOfDiscarded("%s:%d: process %s had another client in a discarded operation",
+			f.path, l.number, phrase.Printable(l.process.Label()))
 	}
 	isRetired := past.retired.has(process) || !known && past.retired.mayHaveForgotten(process)
-	if isRetired || call+s.skew < until { // a clock may step back within its error
+	if isRetired || call+s.skew < p.busyUntil { // a clock may step back within its error
 		s.warnOfDiscarded("%s:%d: process %s makes a call while a discarded one may be pending or in flight",
 			f.path, l.number, phrase.Printable(l.process.Label()))
 	}

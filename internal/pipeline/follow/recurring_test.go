@@ -76,6 +76,13 @@ func TestConflictWithADiscardedOperationIsNoPass(t *testing.T) {
 		{name: "numbered process", damage: continuesAfterTimeout("7"), want: "process 7 makes a call while"},
 		{name: "named process", damage: continuesAfterTimeout(`"c"`), want: "process c makes a call while"},
 		{
+			name: "client", want: "process 7 had another client",
+			damage: func(ops []event) {
+				ops[1].process = `7,"client":"a"`
+				ops[last].process = `7,"client":"b"`
+			},
+		},
+		{
 			name: "unique integer", oracle: "fields: {seq: int, token: int}\norder_by: seq\nunique: token",
 			hints:  func(n int) string { return fmt.Sprintf(`"seq":%d,"token":%d`, n, 1000-n) },
 			damage: replace(last-1, `"token":801`, `"token":1000`), want: `could break "unique: token"`,

@@ -42,10 +42,10 @@ type line struct {
 	opNumber int64     // of a call: which operation of its file it is, from 1; 0 until it has been parsed
 	expires  int64     // of a pending operation that has left the window: when it can no longer take effect
 	id       int64     // of a call: that of its operation in the whole file
-	// process and end are those of a call, whose end is history.Never while it is pending. process is history.Absent if
-	// it may have several calls at once.
-	process history.Value
-	end     int64
+	// These are those of a call, whose end is history.Never while it is pending. process is history.Absent if it may have
+	// several calls at once, and so is a client that nobody has named.
+	process, client history.Value
+	end             int64
 	// removedList is the list that this completion took out of a queue, or history.Absent; see queue.go.
 	removedList history.Value
 
@@ -176,6 +176,9 @@ func (w *window) addPiece(f *inputFile, h *history.Raw, from int, isAsync bool) 
 		ids[i] = call.id
 		if !isAsync {
 			call.process = h.Processes[h.Process(i)]
+		}
+		if h.Process(i) < len(h.Clients) {
+			call.client = h.Clients[h.Process(i)]
 		}
 		call.end = history.Never
 		if h.Outcome(i) != history.Info {
