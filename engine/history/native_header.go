@@ -8,6 +8,7 @@ import (
 
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // nativeVersion is the one version of the native format that there is.
@@ -42,7 +43,7 @@ var headerFields = []headerField{
 	textField("applied_answers", func(h *Header) *string { return &h.AppliedAnswers }),
 	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
 	flagField("lacks_versions", func(h *Header) *bool { return &h.LacksVersions }),
-	textField("converted_from", func(h *Header) *string { return &h.ConvertedFrom }),
+	freeTextField("converted_from", func(h *Header) *string { return &h.ConvertedFrom }),
 	flagField("unit_assumed", func(h *Header) *bool { return &h.UnitAssumed }),
 	flagField("untimed", func(h *Header) *bool { return &h.Untimed }),
 	flagField("order_assumed", func(h *Header) *bool { return &h.OrderAssumed }),
@@ -59,17 +60,18 @@ var headerFields = []headerField{
 	textField("sessions", func(h *Header) *string { return &h.Sessions }, SessionsByClient, SessionsByProcess),
 	{"nodes", func(h *Header, v Value) (err error) {
 		h.Nodes, err = stringList(v, "a list of strings")
+		h.Nodes = algo.Map(h.Nodes, redact.Own) // a node may be named by its URL
 		return err
 	}, func(h *Header) string { return listText(h.Nodes) }},
 	{"seed", func(h *Header, v Value) error {
 		if k := v.Kind(); !isIntegral(v) && k != KindString {
 			return fmt.Errorf("must be an integer or a string, got %s", k)
 		}
-		h.Seed = v
+		h.Seed = withoutSecrets("", v)
 		return nil
 	}, func(h *Header) string { return h.Seed.Text() }},
-	textField("source", func(h *Header) *string { return &h.Source }),
-	textField("started", func(h *Header) *string { return &h.Started }),
+	freeTextField("source", func(h *Header) *string { return &h.Source }),
+	freeTextField("started", func(h *Header) *string { return &h.Started }),
 	{"time_origin", func(h *Header, v Value) error {
 		var ok bool
 		if h.TimeOrigin, ok = v.Int64(); !ok {
@@ -115,6 +117,17 @@ func textField(name string, at func(*Header) *string, choices ...string) headerF
 		}
 		return String(*at(h)).Text()
 	}}
+}
+
+// freeTextField is a textField that may quote a command or a URL, and so loses its secrets when it is read.
+func freeTextField(name string, at func(*Header) *string) headerField {
+	field := textField(name, at)
+	field.read = func(h *Header, v Value) error {
+		text, err := choice(v)
+		*at(h) = redact.Recorded(text)
+		return err
+	}
+	return field
 }
 
 func choice(v Value, choices ...string) (s string, err error) {

@@ -18,7 +18,7 @@ func (h *Raw) setError(i int, text string) {
 
 // WithoutSecrets returns the note with any passwords hidden.
 func (n Note) WithoutSecrets() Note {
-	n.Name = redact.Recorded(n.Name)
+	n.Name = redact.Name(n.Name)
 	n.Detail = withoutSecrets("", n.Detail)
 	return n
 }

@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -70,8 +71,9 @@ func (id recorderID) hash() uint32 {
 func (id recorderID) isSourceOf(source string) bool {
 	source = output.Unmarked(source) // a counterexample or a converted copy is still of this test
 	names := strings.Split(id.test, "/")
-	return source == id.String() || id.fuzzed() && len(names) > 1 &&
-		source == (recorderID{test: strings.Join(slices.Delete(names, 1, 2), "/"), n: id.n}).String()
+	isNameOf := func(id recorderID) bool { return source == redact.Recorded(id.String()) } // as the header is read
+	return isNameOf(id) || id.fuzzed() && len(names) > 1 &&
+		isNameOf(recorderID{test: strings.Join(slices.Delete(names, 1, 2), "/"), n: id.n})
 }
 
 // command returns the shell command that runs only this test, with the same build tags and race detector, and with

@@ -8,10 +8,11 @@
 // finished files could not tell the password "postgres" from the oracle of that name in a history's header, and would
 // change what a later check reads. There are these kinds of text:
 //
-//	quotations   What an adapter, a node or a command says, and Pinyon only repeats. Every match is replaced by "***".
-//	             See Message and Log.
+//	quotations   What an adapter, a node or a command says, and Pinyon only repeats. Every match is replaced by "***",
+//	             and so is all that follows a secret's name. See Message and Log.
 //	own text     Pinyon's messages and the user's flags. A match that may be a coincidence stays. See Own and Command.
-//	histories    The errors and notes of a history, whoever recorded it. See Recorded.
+//	histories    The errors, notes and skipped lines of a history, whoever recorded it. They too end after a secret's
+//	             name. See Recorded.
 //
 // The values on which a verdict rests cannot be masked, since different ones must stay different. The harness gives
 // them stand-ins.

@@ -18,9 +18,10 @@ var (
 	// as "pass" and "token".
 	secretParameter = lazyregexp.New(`(?i)` + secretWords + `|auth$|properties`)
 	// secretVariable matches the name of an environment variable that holds a secret.
-	secretVariable = lazyregexp.New(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
+	secretVariable = lazyregexp.New(`(?i)PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|APIKEY` +
+		`|(?:(?:^|_|DB|PG)PASS|_PWD?|_AUTH|_KEY|_KEY_ID)_?\d*$`)
 	// locationVariable matches the name of a variable that only says where a secret is, such as VAULT_TOKEN_FILE.
-	locationVariable = lazyregexp.New(`_(?:FILE|PATH|DIR|URL|URI|ENDPOINT)$`)
+	locationVariable = lazyregexp.New(`(?i)_(?:FILE|PATH|DIR|URL|URI|ENDPOINT)$`)
 	// urlInArgument matches a URL, which may follow a flag's name as in --db=URL.
 	urlInArgument = lazyregexp.New(`[A-Za-z][A-Za-z0-9+.-]*://[^\s"']+`)
 	// SchemesWithUserNames are the schemes under which a user part without a password is a name. Under any other it
@@ -51,15 +52,29 @@ func Secrets(urls []*url.URL, env []string) (list []string) {
 	return slices.DeleteFunc(list, func(secret string) bool { return secret == "" })
 }
 
-// inVariables lists the values of those variables (NAME=VALUE) that seem to hold a secret.
+// inVariables lists the values of those variables (NAME=VALUE) that seem to hold a secret, and the secrets inside
+// any variable, such as the password of a URL.
 func inVariables(env []string) (list []string) {
 	for _, variable := range env {
 		name, value, _ := strings.Cut(variable, "=")
 		if value != "" && holdsSecret(name, value) {
 			list = append(list, value)
 		}
+		list = append(list, inValue(value)...)
 	}
 	return list
+}
+
+// inValue lists the secrets in the value of a variable, which may be a URL, a connection string or a list of flags.
+func inValue(value string) (list []string) {
+	// A password may have characters with which the URL cannot be parsed.
+	for _, m := range findCredentials(value) {
+		list = append(list, value[m.start:m.end])
+	}
+	if strings.ContainsAny(value, " =@") { // most values are paths, for which no pattern need be compiled
+		list = append(list, InArguments([]string{value})...)
+	}
+	return slices.DeleteFunc(list, isPlaceholder)
 }
 
 // holdsSecret guesses whether an environment variable holds a secret. A switch does not, nor does the path of a file,

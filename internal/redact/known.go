@@ -35,7 +35,7 @@ func Learn(secrets ...string) {
 }
 
 // Message returns a quotation without secrets, and with each URL cut down to its harmless parts.
-func Message(text string) string { return maskNamed(Known().Hide(Text(text))) }
+func Message(text string) string { return maskFreeText(maskCredentials(Known().Hide(Text(text)))) }
 
 // Log returns whole lines of a log without secrets. Unlike Message, it hides only the credentials of a URL: Text drops
 // all up to the next space, which in a log of JSON may be most of an entry.
@@ -64,9 +64,14 @@ func Command(text string) string { return maskNamed(Own(text)) }
 // Strict is Command, but also cuts each URL down to its harmless parts.
 func Strict(text string) string { return Command(Text(text)) }
 
-// Recorded is Command for the free text of a history, whose URLs may have a secret of any form in their user part or
-// their parameters. Unlike Strict, it keeps the text around those, since the text is stored, and a model may read a note.
-func Recorded(text string) string { return Command(maskKeysInQueries(maskUserParts(text))) }
+// Name is Command for the name of a note, of which a model may read any word. Its URLs may have a secret of any form
+// in their user part or their parameters. Unlike Strict, it keeps the text around those.
+func Name(text string) string { return Command(mask(text, findUnescaped(text, findInURLs))) }
+
+// Recorded returns the free text of a history without secrets. It is Name, but hides all that follows a secret's name.
+func Recorded(text string) string {
+	return maskFreeText(Own(mask(text, findUnescaped(text, findInURLs))))
+}
 
 // Field is Recorded for the value of a field, whose name may mark all of it as a secret.
 func Field(name, value string) string {
@@ -113,7 +118,7 @@ const breakMargin = 512
 // on.
 func SafeBreak(line string) int {
 	position := max(0, len(line)-breakMargin)
-	for _, m := range merged(line, Known().find(line, maxEscapeDepth)) {
+	for _, m := range merged(line, Known().find(line)) {
 		// A line that is nothing but secrets must be broken too. Both of its parts are long enough to be found.
 		if 0 < m.start && m.start < position && position < m.end {
 			return m.start

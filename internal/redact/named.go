@@ -1,6 +1,7 @@
 package redact
 
-// This file finds the secrets that a text marks by their names, as in "--password X" or "host=db password=X".
+// This file finds the secrets that a command marks by their names, as in "--password X" or "host=db password=X". It
+// keeps the rest of the command where it can, and so also serves for Pinyon's own messages.
 
 import (
 	"cmp"
@@ -15,51 +16,54 @@ import (
 const (
 	// secretName matches the whole name of a flag, a variable or a field that holds a secret. Only the last word
 	// counts, so that --password-file and --max-tokens do not match.
-	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|(?:api|access|secret)[-_.]?key)` +
+	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|passcode|pwd|secret|token|credentials?|authorization|cookie` +
+		`|signature|(?:` + secretKeys + `)[-_. ]?key)` +
 		`|(?:[\w.-]*[-_.]|require|master|db|pg)?(?:pass|pw|auth))`
+	// secretKeys are the words that make a key a secret, and not the key of an operation.
+	secretKeys = "api|access|account|auth|encryption|private|secret|signing"
 	// escapedGap matches a character as a quoted string spells it. What follows is a new word, although a letter precedes it.
 	escapedGap = `\\[nt]|\\u[[:xdigit:]]{4}`
 	// wordStart matches what precedes a flag or the name of a program.
 	wordStart = `(?:^|[^\w-]|` + escapedGap + `)`
-	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, have no escapes, or be cut off.
-	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)(?:"|$))`
 )
 
 var (
-	// secretField matches a secret in a notation that says where it ends. The group that takes part is the secret.
-	secretField = lazyregexp.New(`(?i)` + strings.Join([]string{
-		`"` + secretName + `\\?" *: *` + fieldValue,                          // JSON
-		`:(?:[\w.-]+/)?` + secretName + ` +` + fieldValue,                    // EDN
-		`(?:^|[\s{\[])` + secretName + `:([^\s"'}][^\s}]*)`,                  // a struct or a map, as Go prints it
-		`\bauthorization[\\"']*(?::| *=>) *[\\"'\[]*\w+ [\\"']*([^\s"'\\]+)`, // an HTTP header
-		`:(\S+)@(?:tcp|unix)\(`,                                              // an address for Go's MySQL driver
-	}, "|"))
-	// secretStarts match what announces a secret in any other notation. The empty group marks where the value begins.
+	// secretStarts match what announces a secret. The empty group marks where the value begins.
 	// The patterns are searched apart, since their matches may overlap.
 	secretStarts = []func() *regexp.Regexp{
 		// password=X, but not in the query of a URL
 		lazyregexp.New(`(?i)(?:^|[^\w.?&-]|` + escapedGap + `)` + secretName + `=()\S`),
 		// --password X
-		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=-])()`),
+		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=*-])()`),
 		// -u ann:X, as curl takes it, but not -u http://h
 		lazyregexp.New(wordStart + `(?:-s?u|--user)(?:\W|` + escapedGap + `)*[^\s:=]+:()/?[^\s/]`),
-		// 'password': 'X', and its kin in other languages
-		lazyregexp.New(`(?i)(?:\b|` + escapedGap + `)` + secretName + `(?:\\*["']? *(?::|=>)|\\*" ) *b?\\*["']()[^\\"']`),
+		// 'password': 'X', Authorization: Bearer X, and their kin in other languages, but not the path in /etc/secret: X
+		lazyregexp.New(`(?i)(?:^|[^\w./-]|` + escapedGap + `)` + secretName +
+			`(?:\\*["']? *(?::|=>) *(?:b?\\*["'])?(?:(?:bearer|basic) )?()[^\s\\"']|\\*"? ()\\*["'])`),
 	}
+	// driverAddress matches an address for Go's MySQL driver, such as ann:X@tcp(host). The group is the password.
+	driverAddress = lazyregexp.New(`:(\S+)@(?:tcp|unix)\(`)
 	// shellWord matches a plain or quoted word at the start of a text, if a space or the end follows it, perhaps after
 	// the punctuation that closes a quotation. The group that takes part is the word. Its length is limited, so that
 	// many names in a text without spaces do not each search all of it.
 	shellWord = lazyregexp.New(`^(?:'([^']*)'|"([^"\\]*)"|([^\s"'\\,][^\s"'\\]{0,255}))["']{0,2}[,:;.)\]}]*(?:\s|$)`)
 	// endsAsInShell matches a name that is joined to its value as in a shell: "--pw ", "pw=", "-u ann:" or "-p".
-	endsAsInShell = lazyregexp.New(`[\w =:]$`)
+	endsAsInShell = lazyregexp.New(`(?:[\w=:]|[^:] )$`)
 	// onlyPunctuation matches a word such as the dash before an item of a list.
 	onlyPunctuation = lazyregexp.New(`^[^\w*"']+(?:\s|$)`)
 	// firstWord matches a text up to the end of its first word, which is the group. Python marks bytes with b'.
 	firstWord = lazyregexp.New(`^(?:\\[nt]|b'|[\s"',\\])*((?:\\[^nt"']|[^\s"',\\])*)`)
-	// namedHints has a part of each match of secretField, secretStarts and clientFamilies, in lower case.
-	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "-su", "-p", "-a", "@tcp(", "@unix("}
+	// namedHints has a part of each match of secretStarts, clientFamilies and nameInFreeText, in lower case. The
+	// names of keys are left out, since most errors that say "key" have no secret.
+	namedHints = []string{"pass", "pw", "secret", "token", "credential", "auth", "cookie", "signature",
+		"bearer", "identified", "-u", "-su", "-p", "-a", "@tcp(", "@unix("}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
+	// proseName matches the end of a name that may also be a word of a sentence, as in "no pass: ...".
+	proseName = lazyregexp.New(`(?i)(?:\bpass|auth|token)"?: $`)
+	// placeholder matches a word that begins with Mask or with the name of a variable, and then ends or goes on with
+	// another field.
+	placeholder = lazyregexp.New(`^(?:\*\*\*|\$\{?[A-Z_]+\}?)(?:$|[&;:.=@|<)\]}])`)
 	// switchName matches the end of a flag that takes no value, as in --no-password.
 	switchName = lazyregexp.New(`-no-\w+\W*$`)
 	// namedArgument matches an argument that names a secret. Its groups are the name, and "=" with the secret, if the
@@ -69,10 +73,16 @@ var (
 
 // isNamedSecret reports whether a value that follows a secret's name is one.
 func isNamedSecret(name, value string) bool {
-	isVariable := shellVariable().MatchString("=" + value)
-	return value != "" && value != Mask && !isVariable && mayBeSecret(value) && !switchName().MatchString(name) &&
+	if proseName().MatchString(name) && !isOdd(value) {
+		return false
+	}
+	return value != "" && !isPlaceholder(value) && !switchName().MatchString(name) &&
 		(isUnusual(value) || !vagueName().MatchString(name))
 }
+
+// isPlaceholder reports whether a word only stands for a secret: it is hidden already, or is a variable, a switch or
+// the path of a file.
+func isPlaceholder(word string) bool { return placeholder().MatchString(word) || !mayBeSecret(word) }
 
 // A namedValue is the place of a secret that a text names as such.
 type namedValue struct {
@@ -85,23 +95,20 @@ type namedValue struct {
 // mayNameSecret is a test that is far cheaper than the patterns.
 func mayNameSecret(text string) bool {
 	lower := strings.ToLower(text)
-	return slices.ContainsFunc(namedHints, func(hint string) bool { return strings.Contains(lower, hint) })
+	has := func(hint string) bool { return strings.Contains(lower, hint) }
+	return slices.ContainsFunc(namedHints, has) || has("key") && slices.ContainsFunc(strings.Split(secretKeys, "|"), has)
 }
 
-// findFields returns the secrets that secretField finds.
-func findFields(text string) (values []namedValue) {
-	for _, at := range secretField().FindAllStringSubmatchIndex(text, -1) {
-		if start, end := groupOf(at); isNamedSecret(text[at[0]:start], text[start:end]) {
-			values = append(values, namedValue{start: start, end: end})
-		}
-	}
-	return values
-}
-
-// findAnnounced returns the secrets that follow secretStarts, and the passwords of clients. They may overlap.
+// findAnnounced returns the secrets that follow secretStarts, and the passwords of drivers and clients. They may
+// overlap.
 func findAnnounced(text string) (values []namedValue) {
 	for _, pattern := range secretStarts {
 		values = append(values, findAfter(pattern(), text, 0)...)
+	}
+	for _, at := range driverAddress().FindAllStringSubmatchIndex(text, -1) {
+		if !isPlaceholder(text[at[2]:at[3]]) {
+			values = append(values, namedValue{start: at[2], end: at[3]})
+		}
 	}
 	return append(values, findClientPasswords(text)...)
 }
@@ -112,11 +119,12 @@ func groupOf(match []int) (start, end int) {
 	return match[i], match[i+1]
 }
 
-// findAfter returns the secrets that follow the matches of a pattern in text[from:], up to the first open-ended one.
+// findAfter returns the secrets that follow the matches of a pattern in text[from:].
 func findAfter(pattern *regexp.Regexp, text string, from int) (values []namedValue) {
 	searched := 0
 	for _, at := range pattern.FindAllStringSubmatchIndex(text[from:], -1) {
-		start, end := from+at[0], from+at[2]
+		valueStart, _ := groupOf(at)
+		start, end := from+at[0], from+valueStart
 		if end <= searched { // the name is a part of the previous value
 			continue
 		}
@@ -125,9 +133,6 @@ func findAfter(pattern *regexp.Regexp, text string, from int) (values []namedVal
 			continue
 		}
 		values = append(values, value)
-		if value.isOpenEnded {
-			break
-		}
 		searched = value.end
 	}
 	return values
@@ -137,7 +142,7 @@ func findAfter(pattern *regexp.Regexp, text string, from int) (values []namedVal
 func valueAfter(text string, start, end int) (value namedValue, isSecret bool) {
 	name, rest := text[start:end], text[end:]
 	if !endsAsInShell().MatchString(name) || !shellWord().MatchString(rest) || onlyPunctuation().MatchString(rest) {
-		from, to := groupOf(firstWord().FindStringSubmatchIndex(rest))
+		from, to := firstWordOf(rest)
 		endsSentence := strings.Trim(rest[from:], " \r\n:;.)]}") == ""
 		return namedValue{start: end + from, end: end + to, isOpenEnded: true},
 			!endsSentence && isNamedSecret(name, cmp.Or(rest[from:to], rest[from:]))
@@ -151,23 +156,25 @@ func valueAfter(text string, start, end int) (value namedValue, isSecret bool) {
 	return namedValue{start: end + from, end: end + to, isOpenEnded: isQuoted}, isNamedSecret(name, rest[from:to])
 }
 
+// firstWordOf returns the place of the first word of a text. It looks only at the start of the text, so that many names
+// in a text without spaces do not each search all of it.
+func firstWordOf(text string) (start, end int) {
+	const longest = 512
+	return groupOf(firstWord().FindStringSubmatchIndex(text[:min(len(text), longest)]))
+}
+
 // isFlag reports whether the word after a flag is the next flag. "-XYZ" is too long for one, and may be a password.
 func isFlag(word string) bool {
 	return strings.HasPrefix(word, "--") || word[0] == '-' && len(word) <= len("-vv")
 }
 
 // maskNamed replaces the secrets that a text names as such by Mask. One without a clear end takes the rest of the text
-// with it, since no pattern could know every notation. Fields come first, so that only the broken ones do that.
+// with it, since no pattern could know every notation.
 func maskNamed(text string) string {
 	if !mayNameSecret(text) {
 		return text
 	}
-	text = maskValues(text, findFields(text))
-	return maskValues(text, findAnnounced(text))
-}
-
-func maskValues(text string, values []namedValue) string {
-	return mask(text, algo.Map(values, func(value namedValue) match {
+	return mask(text, algo.Map(findAnnounced(text), func(value namedValue) match {
 		if value.isOpenEnded {
 			value.end = max(value.end, len(strings.TrimRight(text, "\r\n")))
 		}
@@ -193,7 +200,7 @@ func namedAmong(arguments []string) (secrets []string) {
 	secrets = secretsAt(line, findClientPasswords(line))
 	for i, argument := range arguments {
 		if mayNameSecret(argument) { // it may be a script, or a connection string
-			secrets = append(secrets, secretsAt(argument, append(findFields(argument), findAnnounced(argument)...))...)
+			secrets = append(secrets, secretsAt(argument, findAnnounced(argument))...)
 		}
 		parts := namedArgument().FindStringSubmatch(argument)
 		if parts == nil {

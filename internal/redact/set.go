@@ -157,35 +157,22 @@ func (s *Set) with(stated, guessed []string) *Set {
 func (s *Set) IsEmpty() bool { return len(s.stated)+len(s.guessed) == 0 }
 
 // Hide replaces each secret in a text, and each fragment of one, by Mask.
-func (s *Set) Hide(text string) string { return mask(text, s.find(text, maxEscapeDepth)) }
+func (s *Set) Hide(text string) string { return mask(text, s.find(text)) }
 
 // HasDistinctive reports whether a text has a match that is very unlikely to be a coincidence.
 func (s *Set) HasDistinctive(text string) bool { return len(s.findDistinctive(text)) > 0 }
 
 // findDistinctive returns the matches in a text that are very unlikely to be a coincidence.
 func (s *Set) findDistinctive(text string) []match {
-	return slices.DeleteFunc(s.find(text, maxEscapeDepth), func(m match) bool { return !m.distinctive })
+	return slices.DeleteFunc(s.find(text), func(m match) bool { return !m.distinctive })
 }
 
-// find returns the matches in a text, which may overlap and are in no order. It undoes escapes up to depth times.
-func (s *Set) find(text string, depth int) []match {
+// find returns the matches in a text, which may overlap and are in no order.
+func (s *Set) find(text string) []match {
 	if s.IsEmpty() {
 		return nil
 	}
-	matches := append(s.findFragments(text), s.findShort(text)...)
-	if depth == 0 {
-		return matches
-	}
-	plain, undone := unescape(text)
-	if len(undone) == 0 {
-		return matches
-	}
-	for _, m := range s.find(plain, depth-1) {
-		m.start, _ = undone.origin(m.start)
-		_, m.end = undone.origin(m.end - 1)
-		matches = append(matches, m)
-	}
-	return matches
+	return findUnescaped(text, func(text string) []match { return append(s.findFragments(text), s.findShort(text)...) })
 }
 
 // findFragments returns a match for each run of overlapping fragments in a text.
@@ -267,6 +254,9 @@ func isUnusual(text string) bool {
 	}
 	return len(different) >= minPlainFragments || !wordOrNumber().MatchString(text)
 }
+
+// isOdd reports whether a text is unusual in more than its length.
+func isOdd(text string) bool { return isUnusual(text) && !wordOrNumber().MatchString(text) }
 
 // merged returns the matches in a text in order, widened to whole characters, and with those that touch made one.
 func merged(text string, matches []match) (result []match) {

@@ -5,6 +5,7 @@ package redact
 
 import (
 	"html"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -35,6 +36,28 @@ func (list escapes) origin(position int) (start, end int) {
 	}
 	start = list[i].end + position - list[i].plainEnd
 	return start, start + 1
+}
+
+// findUnescaped returns what find returns for a text, and for that text with each layer of its escapes undone.
+func findUnescaped(text string, find func(string) []match) []match {
+	var layers []escapes
+	matches := find(text)
+	for range maxEscapeDepth {
+		plain, undone := unescape(text)
+		if len(undone) == 0 {
+			break
+		}
+		text = plain
+		layers = append(layers, undone)
+		for _, m := range find(text) {
+			for _, layer := range slices.Backward(layers) {
+				m.start, _ = layer.origin(m.start)
+				_, m.end = layer.origin(m.end - 1)
+			}
+			matches = append(matches, m)
+		}
+	}
+	return matches
 }
 
 // unescape undoes one layer of escapes.

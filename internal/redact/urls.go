@@ -125,26 +125,31 @@ func DisplayURL(u *url.URL) string {
 var (
 	// quotedURL matches a URL from the end of its scheme, up to a space or a quotation mark.
 	quotedURL = lazyregexp.New(`://[^\s"']+`)
-	// credentialInURL matches the password or a secret parameter in such a URL. Its groups are what precedes and what
-	// follows a password, and what precedes the value of a parameter.
-	credentialInURL = lazyregexp.New(`(?i)^(://[^:/@]*:)[^/@]+(@)|([?&;][\w.-]*(?:` + secretWords + `)[\w.-]*=)[^&;]+`)
+	// credentialInURL matches the password or a secret parameter in such a URL. The group that takes part is the secret.
+	credentialInURL = lazyregexp.New(`(?i)^://[^:/@]*:([^/]+)@|[?&;][\w.-]*(?:` + secretWords + `)[\w.-]*=([^&;]+)`)
 	// shellVariable matches a credential that only names a variable, as in a command for sh -c.
-	shellVariable = lazyregexp.New(`[:=]\$\{?[A-Z_]+\}?@?$`)
+	shellVariable = lazyregexp.New(`^\$\{?[A-Z_]+\}?$`)
 )
 
-// maskCredentials replaces the password and the secret parameters of each URL in a text by Mask.
-func maskCredentials(text string) string {
+// maskCredentials replaces the password and the secret parameters of each URL in a text by Mask, however the URL is
+// escaped.
+func maskCredentials(text string) string { return mask(text, findUnescaped(text, findCredentials)) }
+
+// findCredentials returns the password and the secret parameters of each URL in a text.
+func findCredentials(text string) (matches []match) {
 	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "@?;") { // far cheaper than the patterns
-		return text
+		return nil
 	}
-	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
-		return credentialInURL().ReplaceAllStringFunc(url, func(credential string) string {
-			if shellVariable().MatchString(credential) {
-				return credential
+	for _, url := range quotedURL().FindAllStringIndex(text, -1) {
+		for _, at := range credentialInURL().FindAllStringSubmatchIndex(text[url[0]:url[1]], -1) {
+			start, end := groupOf(at)
+			credential := match{start: url[0] + start, end: url[0] + end}
+			if !shellVariable().MatchString(text[credential.start:credential.end]) {
+				matches = append(matches, credential)
 			}
-			return credentialInURL().ReplaceAllString(credential, "${1}${3}"+Mask+"${2}")
-		})
-	})
+		}
+	}
+	return matches
 }
 
 var (
@@ -156,33 +161,33 @@ var (
 	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
 )
 
-// maskKeysInQueries replaces the value of each parameter of a URL by Mask, if it is named like a secret or looks like a key.
-func maskKeysInQueries(text string) string {
-	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "?#") { // far cheaper than the patterns
-		return text
+// findInURLs returns the user part of each URL in a text, and the parameters that may be keys.
+func findInURLs(text string) (matches []match) {
+	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "@?#") { // far cheaper than the patterns
+		return nil
 	}
-	return quotedURL().ReplaceAllStringFunc(text, maskKeysIn)
+	for _, at := range userPart().FindAllStringIndex(text, -1) {
+		matches = append(matches, match{start: at[0] + len("://"), end: at[1] - len("@")})
+	}
+	for _, url := range quotedURL().FindAllStringIndex(text, -1) {
+		matches = append(matches, findKeys(text[:url[1]], url[0])...)
+	}
+	return matches
 }
 
-// maskKeysIn is maskKeysInQueries for one URL.
-func maskKeysIn(url string) string {
+// findKeys returns the value of each parameter in text[from:] that is named like a secret or looks like a key.
+func findKeys(text string, from int) (matches []match) {
 	const longestWithDigit, longestWord = 10, 19
-	return parameter().ReplaceAllStringFunc(url, func(match string) string {
-		parts := parameter().FindStringSubmatch(match)
-		name, value := parts[1], parts[2]
-		start := strings.TrimSuffix(match, value)
+	for _, at := range parameter().FindAllStringSubmatchIndex(text[from:], -1) {
+		name := text[from+at[2] : from+at[3]]
+		start, end := from+at[4], from+at[5]
+		value := text[start:end]
 		looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
 		if looksLikeKey || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
-			return start + Mask
+			matches = append(matches, match{start: start, end: end})
+		} else {
+			matches = append(matches, findKeys(text[:end], start)...) // a fragment or another query may follow
 		}
-		return start + maskKeysIn(value) // a fragment or another query may follow
-	})
-}
-
-// maskUserParts replaces the user part of each URL in a text by Mask.
-func maskUserParts(text string) string {
-	if !strings.Contains(text, "@") { // far cheaper than the pattern
-		return text
 	}
-	return userPart().ReplaceAllString(text, "://"+Mask+"@")
+	return matches
 }

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // Report says what an import found, decided, skipped and dropped.
@@ -63,7 +64,7 @@ const OriginWarning = "times are counted from the first invocation, which is at 
 const SessionsAdvice = "; its session goes on only with --sessions client"
 
 func (r *Report) warn(format string, args ...any) {
-	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+	r.Warnings = append(r.Warnings, redact.Strict(fmt.Sprintf(format, args...))) // it may quote the file
 }
 
 // warnMayAccuse warns of a reading that can cause a false violation.
@@ -115,7 +116,7 @@ func (r *Report) markUnmatched() { r.Unmatched = append(r.Unmatched, r.Warnings[
 func (r *Report) skip(line int32, text string) {
 	if r.Skipped++; r.Skipped <= 3 {
 		const most = 120
-		text = strings.ToValidUTF8(text, "\uFFFD")
+		text = redact.Recorded(strings.ToValidUTF8(text, "\uFFFD")) // before it is cut, which could split a URL
 		if short := []rune(text); len(short) > most {
 			text = string(short[:most]) + "..."
 		}

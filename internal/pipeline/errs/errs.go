@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/redact"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -24,7 +25,9 @@ var (
 // classed puts an error in a class without changing what its message says.
 type classed struct{ class, err error }
 
-func (c *classed) Error() string   { return history.Readable(c.err.Error()) }
+// Error hides secrets, since the message may quote a file, and goes into reports.
+func (c *classed) Error() string { return history.Readable(redact.Command(c.err.Error())) }
+
 func (c *classed) Unwrap() []error { return []error{c.class, c.err} }
 
 // In puts err in a class.

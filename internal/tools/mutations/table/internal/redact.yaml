@@ -10,3 +10,27 @@
   old: 'return maskNamed(Own(text))'
   new: 'return Own(text)'
   test: TestSecretsAreFoundByTheirNames
+
+- rule: The free text of a history ends after the name of a secret.
+  file: known.go
+  old: 'return maskFreeText(Own('
+  new: 'return strings.Clone(Own('
+  test: TestFreeTextEndsAfterTheNameOfASecret
+
+- rule: A quotation ends after the name of a secret.
+  file: known.go
+  old: 'return maskFreeText(maskCredentials('
+  new: 'return strings.Clone(maskCredentials('
+  test: TestFreeTextEndsAfterTheNameOfASecret
+
+- rule: The password of a URL is hidden however the URL is escaped.
+  file: urls.go
+  old: 'findUnescaped(text, findCredentials)'
+  new: 'findCredentials(text)'
+  test: TestFreeTextLosesItsSecretsHoweverItIsEscaped
+
+- rule: A password inside any variable is a secret.
+  file: find.go
+  old: 'inValue(value)...'
+  new: 'inValue("")...'
+  test: TestSecretsOfVariables
