@@ -66,3 +66,18 @@ func TestForeignTextIsEscaped(t *testing.T) {
 		t.Errorf("a server's error must be shown, and escaped:\n%q", &output)
 	}
 }
+
+func TestReportsHaveNoControlCharacters(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const odd = `"a\u001b[2J\u009b\u202e"`
+	text := `{"pinyon":"history","version":1,"model":"kv"}
+{"process":0,"f":"put","key":` + odd + `,"in":1,"invoke":0,"return":10,"outcome":"ok"}
+{"process":` + odd + `,"f":"get","key":` + odd + `,"out":2,"invoke":20,"return":30,"outcome":"ok"}
+`
+	execute([]string{"check", "-", "--html", "report.html", "--junit", "junit.xml"}, strings.NewReader(text), t.Output(), t.Output())
+	for _, name := range []string{"report.html"} {
+		if written, err := os.ReadFile(name); err != nil || bytes.ContainsAny(written, "\x1b\u009b\u202e") {
+			t.Errorf("%s has a control character, or is missing: %v", name, err)
+		}
+	}
+}

@@ -32,15 +32,7 @@ var (
 // escape writes invisible characters, control characters other than those in keep, and the first character of a CI
 // command, as Go escapes.
 func escape(text, keep string) string {
-	var b strings.Builder
-	for _, r := range text {
-		if (actsOnTerminal(r) || isInvisible(r)) && !strings.ContainsRune(keep, r) {
-			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	text = b.String()
+	text = escapeRunes(text, keep, func(r rune) bool { return actsOnTerminal(r) || isInvisible(r) })
 	if strings.Contains(text, "::") {
 		text = leadingCommand().ReplaceAllString(text, `${1}\x3a:${2}`)
 	}
@@ -49,6 +41,27 @@ func escape(text, keep string) string {
 		text = embeddedCommand().ReplaceAllStringFunc(text, func(command string) string { return `#\x23` + command[2:] })
 	}
 	return text
+}
+
+// WithoutControls is PrintableLines for a finished document of HTML or XML. It escapes only the control characters,
+// which the markup itself has none of.
+func WithoutControls(document string) string {
+	// Git may check out the templates with Windows line endings.
+	return escapeRunes(strings.ReplaceAll(document, "\r\n", "\n"), "\n\t", actsOnTerminal)
+}
+
+// escapeRunes writes the characters that isUnsafe selects as Go escapes, except for those in keep.
+func escapeRunes(text, keep string, isUnsafe func(rune) bool) string {
+	var b strings.Builder
+	b.Grow(len(text))
+	for _, r := range text {
+		if isUnsafe(r) && !strings.ContainsRune(keep, r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }
 
 // actsOnTerminal reports whether r can move the cursor, break the line or reorder the text around it.

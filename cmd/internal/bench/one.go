@@ -79,7 +79,7 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 		// After Ctrl-C, the parent's SIGTERM is a second signal, and would end this process before its model program.
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
 	}
-	if _, err := console.StartModel("", phrase.Join(job.ModelCommand, " ", phrase.ShellWord), false); err != nil {
+	if _, err := console.StartModel("", phrase.Join(job.ModelCommand, " ", phrase.SingleQuoted), false); err != nil {
 		return err
 	}
 	h, err := benchHistory(console, &job)

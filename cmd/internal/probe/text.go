@@ -98,5 +98,10 @@ func (r *Report) writePage(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return page.Execute(w, r)
+	var text strings.Builder
+	if err := page.Execute(&text, r); err != nil {
+		return err
+	}
+	_, err = io.WriteString(w, phrase.WithoutControls(text.String()))
+	return err
 }

@@ -54,7 +54,7 @@ func locateFiles(line, dir string) (string, error) {
 			words[i] = path
 		}
 	}
-	return phrase.Join(words, " ", phrase.ShellWord), err
+	return phrase.Join(words, " ", phrase.SingleQuoted), err
 }
 
 // LoadCluster reads the cluster file that --cluster names. Later calls, and Resolve, use that same reading, even if

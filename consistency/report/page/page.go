@@ -52,7 +52,9 @@ func Write(w io.Writer, in *report.Input, o Options) error {
 		return err
 	}
 	if timeline != "" && in.Verdict.Counts == (spec.Counts{}) {
-		return templates().ExecuteTemplate(w, "annotations_alone.html", document{Title: "Annotations", Timeline: timeline})
+		return renderWithin(MaxSize+len(timeline), w, "annotations_alone.html", func(limits) (any, error) {
+			return document{Title: "Annotations", Timeline: timeline}, nil
+		})
 	}
 	r := newRun(in)
 	r.timedOut = o.TimedOut
@@ -74,8 +76,8 @@ func renderWithin(size int, w io.Writer, name string, content func(limits) (any,
 		if err := templates().ExecuteTemplate(&b, name, c); err != nil {
 			return err
 		}
-		if b.Len() <= size {
-			_, err = b.WriteTo(w)
+		if text := phrase.WithoutControls(b.String()); len(text) <= size {
+			_, err = io.WriteString(w, text)
 			return err
 		}
 	}
