@@ -46,6 +46,7 @@ func invocation() string {
 // execute runs one command line, without the program's name, and returns the exit status. It reports a panic as
 // an internal error. If the environment variable PINYON_TRACE is set, that report includes the stack.
 func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int) {
+	stdout = &cli.WatchedOutput{Stream: stdout}
 	console := &cli.Console{Stdin: stdin, Stdout: stdout, Stderr: stderr}
 	defer func() {
 		r := recover()
@@ -70,7 +71,7 @@ func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int
 	root.SetIn(stdin)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	return a.Exit(root.ExecuteContext(ctx)) // Exit prints the error, and returns its exit status
+	return a.Finish(root.ExecuteContext(ctx)) // Finish prints the error, and returns its exit status
 }
 
 // app builds the subcommands, which all write to its console.

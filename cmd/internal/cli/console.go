@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
+	"sync/atomic"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -25,6 +27,37 @@ type Console struct {
 	model        *harness.ModelProgram // nil unless StartModel has started one
 	modelCommand string                // its command line
 	modelName    string                // the result of StartModel
+}
+
+// WatchedOutput is a standard output that remembers its first error, for Console.Finish.
+type WatchedOutput struct {
+	Stream io.Writer
+	err    atomic.Pointer[error]
+}
+
+func (w *WatchedOutput) Write(data []byte) (int, error) {
+	n, err := w.Stream.Write(data)
+	if err != nil {
+		w.err.CompareAndSwap(nil, &err)
+	}
+	return n, err
+}
+
+// outputError returns the first error of writing to c.Stdout, or nil.
+func (c *Console) outputError() error {
+	if watched, ok := c.Stdout.(*WatchedOutput); ok && watched.err.Load() != nil {
+		return *watched.err.Load()
+	}
+	return nil
+}
+
+// FileOf returns the file to which w writes, if it is one.
+func FileOf(w io.Writer) (file *os.File, ok bool) {
+	if watched, isWatched := w.(*WatchedOutput); isWatched {
+		w = watched.Stream
+	}
+	file, ok = w.(*os.File)
+	return file, ok
 }
 
 // Say writes a message to standard error, after the prefix "pinyon:". It hides secrets, shows recorded values in

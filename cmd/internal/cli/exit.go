@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"pinyon"
 	"pinyon/engine/history"
@@ -64,6 +65,9 @@ func Failure(ctx context.Context, err error) error {
 	return &Status{ExitFailure, err}
 }
 
+// writingCalls are the values of fs.PathError.Op that can only concern an output.
+var writingCalls = []string{"create", "mkdir", "write", "sync", "close"}
+
 // CodeOf returns the exit status of an error.
 func CodeOf(err error) int {
 	var s *Status
@@ -78,7 +82,7 @@ func CodeOf(err error) int {
 		return ExitUsage
 	case errors.Is(err, pinyon.ErrMalformed), errors.As(err, &malformed):
 		return ExitMalformed
-	case errors.Is(err, pinyon.ErrUnreadable), errors.As(err, &path):
+	case errors.Is(err, pinyon.ErrUnreadable), errors.As(err, &path) && !slices.Contains(writingCalls, path.Op):
 		return ExitNoInput
 	case errors.Is(err, context.Canceled):
 		return ExitUnknown
@@ -93,6 +97,19 @@ func (c *Console) Exit(err error) int {
 		c.Say("%v", err)
 	}
 	return CodeOf(err)
+}
+
+// Finish is Exit for the end of a command. If the standard output could not be written, the status is ExitFailure,
+// whether or not the command has noticed that.
+func (c *Console) Finish(err error) int {
+	unwritten := c.outputError()
+	if unwritten == nil {
+		return c.Exit(err)
+	}
+	if !errors.Is(err, unwritten) {
+		c.Exit(err)
+	}
+	return c.Exit(Unwritten(unwritten))
 }
 
 // Ending returns the error with which a command ends whose exit status is code. It is nil for 0.

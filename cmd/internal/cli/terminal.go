@@ -35,7 +35,7 @@ func (c *Console) PrintLine(format string, args ...any) {
 
 // isTerminal reports whether w is a terminal that understands escapes.
 func isTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
+	f, ok := FileOf(w)
 	return ok && term.IsTerminal(int(f.Fd())) && os.Getenv("TERM") != "dumb"
 }
 
@@ -55,7 +55,7 @@ func TextOptions(color string, w io.Writer) report.Options {
 	o := report.Options{Color: Colorful(color, w)}
 	if n, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && n > 0 {
 		o.Width = n
-	} else if f, ok := w.(*os.File); ok {
+	} else if f, ok := FileOf(w); ok {
 		width, _, _ := term.GetSize(int(f.Fd()))
 		o.Width = max(width, 0)
 	}

@@ -84,7 +84,7 @@ func saveSweepReport(ctx context.Context, console *cli.Console, dir string) {
 // output can be relative to it. It returns "" if the directory is not known, as for a pipe, and on systems
 // other than Linux.
 func dirOfOutput(w io.Writer) string {
-	file, ok := w.(*os.File)
+	file, ok := cli.FileOf(w)
 	if !ok {
 		return ""
 	}
