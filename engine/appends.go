@@ -28,12 +28,17 @@ type appendRule struct {
 	// pins numbers the values, and calls such a number a cell. demand[x] is the cell that operation x must read and
 	// write[x] the cell that it writes, or -1. needs[cell] counts the unplaced operations that must read the cell.
 	*pins
-	appends      spec.Appends  // Piece gives the string that an operation appends, and Text that of a token
-	needed       []neededValue // sorted by text
-	indexPlusOne []int         // by cell: its index in needed, plus one; 0: no operation needs it
-	extensionsOf [][2]int      // by operation: the range of needed that has the value it writes as a prefix
-	dependent    algo.Sums     // by index in needed: 1 if it is dependent; Below(i) is the sum before index i
+	appends      spec.Appends             // Piece gives the string that an operation appends, and Text that of a token
+	needed       []neededValue            // sorted by text
+	indexPlusOne []int                    // by cell: its index in needed, plus one; 0: no operation needs it
+	extensionsOf [][2]int                 // by operation: the range of needed that has the value it writes as a prefix
+	dependent    algo.Sums                // by index in needed: 1 if it is dependent; Below(i) is the sum before index i
+	ranges       map[int32]extensionRange // by state, for the states that the search has met
 }
+
+// extensionRange says that needed[from:to] are the values that start with some string, which has length bytes.
+// length is -1 for a value that is no string.
+type extensionRange struct{ from, to, length int }
 
 // neededValue is a value that some completed operation must read.
 type neededValue struct {
@@ -63,6 +68,7 @@ func (p *pins) newAppendRule(a spec.Appends, v *history.View) *appendRule {
 		}
 	}
 	g := &appendRule{pins: p, appends: a, indexPlusOne: make([]int, len(p.needs)), extensionsOf: make([][2]int, v.N)}
+	g.ranges = map[int32]extensionRange{}
 	for x, cell := range p.demand {
 		if cell >= 0 && g.indexPlusOne[cell] == 0 {
 			text, _ := a.Text(p.tokens.Demand(int32(x)))
@@ -77,26 +83,51 @@ func (p *pins) newAppendRule(a spec.Appends, v *history.View) *appendRule {
 		g.updateDependent(i)
 	}
 	for _, x := range writes {
-		g.extensionsOf[x][0], g.extensionsOf[x][1] = g.extensions(p.tokens.Write(x))
+		r := g.extensions(p.tokens.Write(x))
+		g.extensionsOf[x] = [2]int{r.from, r.to}
 		g.count(x, 1)
 	}
 	return g
 }
 
-// extensions returns the range needed[from:to] of the values into which appends can turn the value of a token.
-func (g *appendRule) extensions(token int32) (from, to int) {
+// extensions returns the range of the values into which appends can turn the value of a token.
+func (g *appendRule) extensions(token int32) extensionRange {
 	prefix, isText := g.appends.Text(token)
 	if !isText {
 		// Nothing can be appended to a value that is no string, so the range has at most that value itself.
 		// known returns the cell of a token in the only object, or -1.
+		to := 0
 		if cell := int(g.known(0, token)); 0 <= cell && cell < len(g.indexPlusOne) {
 			to = g.indexPlusOne[cell]
 		}
-		return max(0, to-1), to
+		return extensionRange{from: max(0, to-1), to: to, length: -1}
 	}
-	from = sort.Search(len(g.needed), func(i int) bool { return g.needed[i].text >= prefix })
-	rest := g.needed[from:]
-	return from, from + sort.Search(len(rest), func(i int) bool { return !strings.HasPrefix(rest[i].text, prefix) })
+	return g.narrow(extensionRange{to: len(g.needed)}, prefix)
+}
+
+// narrow returns the part of r whose values go on with piece.
+func (g *appendRule) narrow(r extensionRange, piece string) extensionRange {
+	rest := func(i int) string { return g.needed[i].text[r.length:] }
+	from := r.from + sort.Search(r.to-r.from, func(i int) bool { return rest(r.from+i) >= piece })
+	to := from + sort.Search(r.to-from, func(i int) bool { return !strings.HasPrefix(rest(from+i), piece) })
+	return extensionRange{from: from, to: to, length: r.length + len(piece)}
+}
+
+// extensionsAfter is extensions for the state next, to which x leads from the state now. After an append it looks only
+// at the piece, since to read the whole string each time would take the square of the number of appends.
+func (g *appendRule) extensionsAfter(x, now, next int32) extensionRange {
+	r, isKnown := g.ranges[next]
+	if isKnown {
+		return r
+	}
+	piece, isAppend := g.appends.Piece(x)
+	if before, ok := g.ranges[now]; ok && isAppend && before.length >= 0 {
+		r = g.narrow(before, piece)
+	} else {
+		r = g.extensions(g.tokens.Held(next))
+	}
+	g.ranges[next] = r
+	return r
 }
 
 // count records that operation x was placed (n = -1) or is unplaced (n = 1). pins has already updated its own counts.
@@ -123,10 +154,11 @@ func (g *appendRule) updateDependent(i int) {
 	a.dependent = dependent
 }
 
-// makesUnreachable reports whether placing x, which leads to the given state, leaves a dependent value that the new
-// value is no prefix of.
-func (g *appendRule) makesUnreachable(x, state int32) bool {
-	from, to := g.extensions(g.tokens.Held(state))
+// makesUnreachable reports whether placing x, which leads from the state now to next, leaves a dependent value that
+// the new value is no prefix of.
+func (g *appendRule) makesUnreachable(x, now, next int32) bool {
+	r := g.extensionsAfter(x, now, next)
+	from, to := r.from, r.to
 	unreachable := g.dependent.Below(from) + g.dependent.Below(len(g.needed)) - g.dependent.Below(to)
 	// A value that only x needs does not count, because x reads it in this very step.
 	if cell := g.demand[x]; cell >= 0 && g.needs[cell] == 1 {

@@ -128,7 +128,7 @@ func (p *pins) count(x, n int32) {
 // strands reports whether placing x, which takes the object from state now to
 // next, overwrites a value that is still demanded for good.
 func (p *pins) strands(x, object, now, next int32) bool {
-	if now != next && p.growth != nil && p.growth.makesUnreachable(x, next) {
+	if now != next && p.growth != nil && p.growth.makesUnreachable(x, now, next) {
 		return true
 	}
 	if now == next || !p.exact[object] {

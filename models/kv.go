@@ -115,9 +115,9 @@ func kvApply(s history.Value, in KVIn, gone history.Value) (next, out history.Va
 		if s == history.Null {
 			return in.Value, history.Absent, true
 		}
-		head, _ := s.Str()
 		tail, _ := in.Value.Str()
-		return history.String(head + tail), history.Absent, s.Kind() == history.KindString
+		longer, ok := s.Append(tail)
+		return longer, history.Absent, ok
 	case "add":
 		if s == history.Null {
 			return in.Value, in.Value, true

@@ -8,7 +8,7 @@ func (c *Column) Len() int {
 	if c == nil {
 		return 0
 	}
-	return len(c.kind)
+	return c.n
 }
 
 // WithInts returns a column in which each hint of c is the integer that meaning returns for its operation, or is
@@ -21,8 +21,7 @@ func (c *Column) WithInts(meaning func(i int32) (int64, bool)) *Column {
 	d.recorded = c
 	for i := range int32(c.Len()) {
 		if n, ok := meaning(i); ok && c.Has(i) {
-			d.kind[i] = KindInt
-			d.num[i] = n
+			d.put(int(i), KindInt, n)
 		}
 	}
 	return d
@@ -37,8 +36,7 @@ func (c *Column) WithStrings(meaning func(i int32) (string, bool)) *Column {
 	d.recorded = c
 	for i := range int32(c.Len()) {
 		if s, ok := meaning(i); ok && c.Has(i) {
-			d.kind[i] = KindString
-			d.num[i] = int64(len(d.strings))
+			d.put(int(i), KindString, int64(len(d.strings)))
 			d.strings = append(d.strings, s)
 		}
 	}

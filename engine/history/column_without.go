@@ -18,6 +18,7 @@ func (c Columns) Without(drop func(i int32) bool) Columns {
 				copied.kind[i] = KindAbsent
 			}
 		}
+		copied.rare = slices.DeleteFunc(slices.Clone(column.rare), func(hint cell) bool { return drop(hint.op) })
 		kept[name] = &copied
 	}
 	return kept

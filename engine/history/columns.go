@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"sort"
 	"strconv"
 
 	"pinyon/internal/algo"
@@ -12,9 +13,13 @@ import (
 // value that fits none of the types. If that is a decimal or an integer beyond 64 bits, Text returns it too. A nil
 // Column has no hint for any operation.
 type Column struct {
-	Name    string
-	kind    []Kind  // KindAbsent, KindInt, KindString, KindArray, KindObject or kindUnusable
-	num     []int64 // the integer, or the index into one of the slices below
+	Name string
+	n    int     // the number of operations
+	kind []Kind  // by operation, as in a cell; nil while the hint is rare
+	num  []int64 // likewise
+	// rare has the hints while few operations have one, in their order. With a row for every operation, a history whose
+	// operations name their hints differently would take memory in the square of its length.
+	rare    []cell
 	strings []string
 	lists   [][]int64
 	objects []map[string]int64
@@ -27,8 +32,49 @@ type Column struct {
 // kind.
 const kindUnusable = ^Kind(0)
 
-func newColumn(name string, n int) *Column {
-	return &Column{Name: name, kind: make([]Kind, n), num: make([]int64, n)}
+// cell is the hint of one operation.
+type cell struct {
+	op   int32
+	kind Kind  // KindAbsent, KindInt, KindString, KindArray, KindObject or kindUnusable
+	num  int64 // the integer, or the index into one of the slices of the Column
+}
+
+// rareShare says when a hint is rare: at most one operation in so many has it.
+const rareShare = 64
+
+func newColumn(name string, n int) *Column { return &Column{Name: name, n: n} }
+
+// put stores the hint of an operation. Hints must be stored in the order of their operations.
+func (c *Column) put(i int, kind Kind, num int64) {
+	if c.kind == nil && len(c.rare) < c.n/rareShare {
+		c.rare = append(c.rare, cell{op: int32(i), kind: kind, num: num})
+		return
+	}
+	if c.kind == nil {
+		c.kind = make([]Kind, c.n)
+		c.num = make([]int64, c.n)
+		for _, earlier := range c.rare {
+			c.put(int(earlier.op), earlier.kind, earlier.num)
+		}
+		c.rare = nil
+	}
+	c.kind[i] = kind
+	c.num[i] = num
+}
+
+// get returns the hint of operation i, as in a cell.
+func (c *Column) get(i int32) (kind Kind, num int64) {
+	switch {
+	case c == nil:
+		return KindAbsent, 0
+	case c.kind != nil:
+		return c.kind[i], c.num[i]
+	}
+	at := sort.Search(len(c.rare), func(at int) bool { return c.rare[at].op >= i })
+	if at == len(c.rare) || c.rare[at].op != i {
+		return KindAbsent, 0
+	}
+	return c.rare[at].kind, c.rare[at].num
 }
 
 // set stores v for operation i.
@@ -37,28 +83,28 @@ func (c *Column) set(i int, v Value) {
 	if c.setUsable(i, v) || v == Absent || v == Null || c.Name == "final" && v == False {
 		return
 	}
-	c.kind[i] = kindUnusable
-	c.num[i] = int64(len(c.unusable))
+	c.put(i, kindUnusable, int64(len(c.unusable)))
 	c.unusable = append(c.unusable, v)
 }
 
 // setUsable stores v for operation i if v fits one of the column's types, and reports whether it does.
 func (c *Column) setUsable(i int, v Value) bool {
+	var num int64
 	k := v.Kind()
 	switch k {
 	case KindInt:
-		c.num[i], _ = v.Int64()
+		num, _ = v.Int64()
 	case KindBool:
 		// The mark of a final read is naturally written as true. Other Booleans say nothing about order.
 		if c.Name != "final" || v != True {
 			return false
 		}
 		k = KindInt
-		c.num[i] = 1
+		num = 1
 	case KindString, KindKeyword:
 		s, _ := v.Str()
 		k = KindString
-		c.num[i] = int64(len(c.strings))
+		num = int64(len(c.strings))
 		c.strings = append(c.strings, s)
 	case KindArray:
 		elems, _ := v.Elems()
@@ -70,7 +116,7 @@ func (c *Column) setUsable(i int, v Value) bool {
 			}
 			list[j] = n
 		}
-		c.num[i] = int64(len(c.lists))
+		num = int64(len(c.lists))
 		c.lists = append(c.lists, list)
 	case KindMap:
 		ms, _ := v.Members()
@@ -90,12 +136,12 @@ func (c *Column) setUsable(i int, v Value) bool {
 			name, _ := m.Key.Str()
 			obj[name] = n
 		}
-		c.num[i] = int64(len(c.objects))
+		num = int64(len(c.objects))
 		c.objects = append(c.objects, obj)
 	default:
 		return false
 	}
-	c.kind[i] = k
+	c.put(i, k, num)
 	return true
 }
 
@@ -118,15 +164,18 @@ func mongoTimestamp(v Value) (seconds, increment Value) {
 // Int returns the integer that operation i holds. It may be a string of digits, as
 // JavaScript and protobuf write it.
 func (c *Column) Int(i int32) (int64, bool) {
-	if c != nil && c.kind[i] == KindInt {
+	if c != nil && c.kind != nil && c.kind[i] == KindInt {
 		return c.num[i], true
 	}
-	return c.quotedInt(i)
+	return c.rareOrQuotedInt(i)
 }
 
-func (c *Column) quotedInt(i int32) (int64, bool) {
-	if s, ok := c.Str(i); ok {
-		if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+func (c *Column) rareOrQuotedInt(i int32) (int64, bool) {
+	switch kind, num := c.get(i); kind {
+	case KindInt:
+		return num, true
+	case KindString:
+		if n, err := strconv.ParseInt(c.strings[num], 10, 64); err == nil {
 			return n, true
 		}
 	}
@@ -135,18 +184,20 @@ func (c *Column) quotedInt(i int32) (int64, bool) {
 
 // Str returns the string that operation i holds.
 func (c *Column) Str(i int32) (string, bool) {
-	if c == nil || c.kind[i] != KindString {
+	kind, num := c.get(i)
+	if kind != KindString {
 		return "", false
 	}
-	return c.strings[c.num[i]], true
+	return c.strings[num], true
 }
 
 // List returns the array that operation i holds; it must not be changed.
 func (c *Column) List(i int32) ([]int64, bool) {
-	if c == nil || c.kind[i] != KindArray {
+	kind, num := c.get(i)
+	if kind != KindArray {
 		return nil, false
 	}
-	return c.lists[c.num[i]], true
+	return c.lists[num], true
 }
 
 // At returns element k of the array that operation i holds.
@@ -160,10 +211,11 @@ func (c *Column) At(i int32, k int64) (int64, bool) {
 
 // Object returns the object that operation i holds; it must not be changed.
 func (c *Column) Object(i int32) (map[string]int64, bool) {
-	if c == nil || c.kind[i] != KindObject {
+	kind, num := c.get(i)
+	if kind != KindObject {
 		return nil, false
 	}
-	return c.objects[c.num[i]], true
+	return c.objects[num], true
 }
 
 // Field returns the member name of the object that operation i holds.
@@ -181,27 +233,29 @@ func (c *Column) Text(i int32) (string, bool) {
 	if c.recorded != nil {
 		return c.recorded.Text(i)
 	}
-	switch c.kind[i] {
+	kind, num := c.get(i)
+	switch kind {
 	case kindUnusable:
-		return c.unusable[c.num[i]].Text(), true
+		return c.unusable[num].Text(), true
 	case KindInt:
-		return strconv.FormatInt(c.num[i], 10), true
+		return strconv.FormatInt(num, 10), true
 	case KindString:
-		return c.strings[c.num[i]], true
+		return c.strings[num], true
 	case KindArray:
-		return fmt.Sprint(c.lists[c.num[i]]), true
+		return fmt.Sprint(c.lists[num]), true
 	}
-	object := c.objects[c.num[i]]
+	object := c.objects[num]
 	member := func(name string) string { return fmt.Sprintf("%s:%d", name, object[name]) }
 	return "{" + phrase.Join(algo.SortedKeys(object), " ", member) + "}", true
 }
 
 // Has reports whether operation i holds anything that an oracle can use.
 func (c *Column) Has(i int32) bool {
-	if value, unusable := c.Unusable(i); unusable {
-		return value.Kind() == KindBigInt || value.Kind() == KindDecimal
+	kind, num := c.get(i)
+	if kind == kindUnusable {
+		return c.unusable[num].Kind() == KindBigInt || c.unusable[num].Kind() == KindDecimal
 	}
-	return c != nil && c.kind[i] != KindAbsent
+	return kind != KindAbsent
 }
 
 // HasOnlyInts reports whether every hint in c is known to be an integer, which takes no pass over the operations.
@@ -212,16 +266,24 @@ func (c *Column) HasOnlyInts() bool {
 // Unusable returns the value that was recorded for operation i, if none of Int, Str, List and Object does. Examples are
 // a decimal, a Boolean, an integer beyond 64 bits, and a list that contains one of these.
 func (c *Column) Unusable(i int32) (Value, bool) {
-	if c == nil || c.kind[i] != kindUnusable {
+	kind, num := c.get(i)
+	if kind != kindUnusable {
 		return Absent, false
 	}
-	return c.unusable[c.num[i]], true
+	return c.unusable[num], true
 }
 
 // slice returns the column of the operations keep.
 func (c *Column) slice(keep []int32) *Column {
 	d := *c
+	d.n = len(keep)
 	d.kind, d.num = pick(c.kind, keep), pick(c.num, keep)
+	d.rare = nil
+	for j := 0; j < len(keep) && c.rare != nil; j++ {
+		if kind, num := c.get(keep[j]); kind != KindAbsent {
+			d.put(j, kind, num)
+		}
+	}
 	if c.recorded != nil {
 		d.recorded = c.recorded.slice(keep)
 	}

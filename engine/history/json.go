@@ -2,7 +2,6 @@ package history
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -310,40 +309,12 @@ func eachMember(s string, at int, visit func(name string, nameAt, valueAt int) (
 	}
 }
 
-// repeats finds a name that comes twice, in a slice while names are few.
-type repeats struct {
-	few  [16]string
-	n    int // how many of few are there
-	many map[string]bool
-}
-
-// again adds name and reports whether it was there.
-func (r *repeats) again(name string) bool {
-	switch {
-	case r.many != nil:
-		known := r.many[name]
-		r.many[name] = true
-		return known
-	case slices.Contains(r.few[:r.n], name):
-		return true
-	case r.n < len(r.few):
-		r.few[r.n] = name
-		r.n++
-		return false
-	}
-	r.many = map[string]bool{name: true}
-	for _, n := range r.few {
-		r.many[n] = true
-	}
-	return false
-}
-
 // parseRawMembers reads the object at s[at], in order, refusing repeats.
 func parseRawMembers(s string, at, depth int) ([]rawMember, int, error) {
 	var ms []rawMember
-	var names repeats
+	var names algo.Repeats
 	next, err := eachMember(s, at, func(name string, nameAt, valueAt int) (int, error) {
-		if names.again(name) {
+		if names.Again(name) {
 			return nameAt, syntax(nameAt, "duplicate field %q", name)
 		}
 		v, next, err := parseValue(s, valueAt, depth+1)

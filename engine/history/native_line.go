@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/algo"
 )
 
 // field is one of the fields that lines of the native format have.
@@ -269,9 +271,9 @@ func readHints(s string, at int) (hints []Hint, next int, err error) {
 		v, next, err := parseValue(s, at, 1)
 		return nil, next, cmp.Or(err, wrongType(at, "hints", "an object", v))
 	}
-	var names repeats
+	var names algo.Repeats
 	next, err = eachMember(s, at, func(name string, nameAt, valueAt int) (int, error) {
-		if names.again(name) {
+		if names.Again(name) {
 			return nameAt, syntax(nameAt, "duplicate hint %q", name)
 		}
 		v, next, err := parseValue(s, valueAt, 2)

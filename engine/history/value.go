@@ -59,11 +59,18 @@ type Value struct {
 type atom struct {
 	kind Kind
 	text string
+	// before holds the start of a long string, whose end alone is in text. See long.go.
+	before unique.Handle[atom]
 }
 
 var integers = unique.Make(atom{kind: KindInt})
 
-func intern(k Kind, text string) Value { return Value{h: unique.Make(atom{k, text})} }
+func intern(k Kind, text string) Value {
+	if k == KindString {
+		return internString(atom{kind: k, text: text})
+	}
+	return Value{h: unique.Make(atom{kind: k, text: text})}
+}
 
 // Absent is the zero Value: no value was recorded.
 var Absent = Value{}
@@ -272,7 +279,7 @@ func (v Value) Text() string {
 	case v == Absent:
 		return ""
 	}
-	return v.h.Value().text
+	return v.h.Value().wholeText()
 }
 
 // AppendText appends v's Text to b.

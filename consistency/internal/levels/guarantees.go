@@ -140,7 +140,8 @@ func (f *freeRegister) Replay(line []int32) int {
 func readsOverlappingWrites(v *history.View) []bool {
 	free := make([]bool, v.N)
 	sources := order.RealTime(v, order.Span{})
-	for _, ops := range v.Keys() {
+	// v is often one key of many, and v.Keys would have a list for each of the others too.
+	for _, ops := range algo.GroupBy(v.Positions(), func(x int32) int32 { return v.Key[x] }) {
 		// An unanswered read writes nothing.
 		writes := algo.Filter(ops, func(x int32) bool { return !v.Read[x] && (v.Idle == nil || !v.Idle[x]) })
 		count := countApart(sources, writes)

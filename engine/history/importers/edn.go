@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -19,9 +20,10 @@ type edn struct {
 	at    int
 	names map[string]history.Value // keywords and symbols seen: interning is the cost of reading
 
-	es    []entry // reused by entries
-	buf   []byte  // reused by plainLiteral
-	inMap bool    // see appendPlainMap
+	es    []entry      // reused by entries
+	keys  algo.Repeats // those of es
+	buf   []byte       // reused by plainLiteral
+	inMap bool         // see appendPlainMap
 }
 
 // maxDepth bounds nesting. Real histories nest four or five.
@@ -225,6 +227,7 @@ func (r *edn) toValue(depth, keyAt int) error {
 // are valid until the next call.
 func (r *edn) entries() ([]entry, error) {
 	r.es = r.es[:0]
+	r.keys = algo.Repeats{}
 	err := r.pairs(0, r.entry)
 	return r.es, err
 }
@@ -241,10 +244,8 @@ func (r *edn) entry(keyAt int) (err error) {
 	if err := r.toValue(0, keyAt); err != nil {
 		return err
 	}
-	for i := range r.es {
-		if r.es[i].key == key {
-			return r.fail(keyAt, "duplicate key %s in one operation", cmp.Or(k, history.Keyword(key)).Label())
-		}
+	if r.keys.Again(key) {
+		return r.fail(keyAt, "duplicate key %s in one operation", cmp.Or(k, history.Keyword(key)).Label())
 	}
 	r.es = append(r.es, entry{})
 	e, valueAt := &r.es[len(r.es)-1], r.at

@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/reading"
+	"pinyon/internal/redact"
 )
 
 // extras keeps what an event says beyond Jepsen's own fields: the error, the
@@ -18,9 +19,7 @@ func (b *builder) extras(op *rawOp, ev *event) {
 		b.extraHints(op, ev)
 	}
 	own := ev.seldom()
-	for _, h := range own.hints {
-		op.Hints = setHint(op.Hints, h.Name, h.Value)
-	}
+	op.Hints = latestHints(append(op.Hints, own.hints...))
 	if own.node != history.Absent {
 		op.Node, _ = own.node.Str()
 	}
@@ -44,7 +43,7 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 }
 
 // keepHint gives op a field as a hint, and returns the hint's value. It returns Absent if the field says nothing, or
-// if anyHint does not keep it, and counts the latter as dropped.
+// if anyHint does not keep it, and counts the latter as dropped. op may then have two hints of that name; see latestHints.
 func (r *Report) keepHint(op *rawOp, field history.Hint) history.Value {
 	if field.Name == "final?" { // of Maelstrom's last reads
 		field.Name = "final"
@@ -58,12 +57,15 @@ func (r *Report) keepHint(op *rawOp, field history.Hint) history.Value {
 	case field.Name == "final" && field.Value == history.True:
 		field.Value = history.Int(1)
 	}
+	if text, isText := field.Value.Str(); isText && field.Name == "exception" { // Jepsen's second field for an error
+		field.Value = history.String(redact.Recorded(text))
+	}
 	v, ok := anyHint(field)
 	if !ok {
 		r.Dropped[field.Name]++
 		return history.Absent
 	}
-	op.Hints = setHint(op.Hints, field.Name, v)
+	op.Hints = append(op.Hints, history.Hint{Name: field.Name, Value: v})
 	return v
 }
 
@@ -94,13 +96,20 @@ func resemblesHint(v history.Value) bool {
 }
 
 func setHint(hints []history.Hint, name string, v history.Value) []history.Hint {
-	for i := range hints {
-		if hints[i].Name == name {
-			hints[i].Value = v
-			return hints
-		}
+	return latestHints(append(hints, history.Hint{Name: name, Value: v}))
+}
+
+// latestHints removes the hints whose name has come before, and gives each name its last value.
+func latestHints(hints []history.Hint) []history.Hint {
+	if len(hints) < 2 {
+		return hints
 	}
-	return append(hints, history.Hint{Name: name, Value: v})
+	places := map[string]int32{}
+	for _, hint := range hints {
+		place, _ := algo.Number(places, hint.Name)
+		hints[place] = hint
+	}
+	return hints[:len(places)]
 }
 
 // hint returns v in a form that a hint can hold: an int64, a string (keywords

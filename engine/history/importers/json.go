@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
@@ -55,6 +55,7 @@ func (r *jsonRows) object() ([]entry, error) {
 		r.fields = make([]entry, 0, 8)
 	}
 	es := r.fields[:0]
+	var keys algo.Repeats
 	for c := r.next(); c != '}'; c = r.next() {
 		if len(es) > 0 {
 			if c != ',' {
@@ -67,7 +68,7 @@ func (r *jsonRows) object() ([]entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(es, func(old entry) bool { return old.key == e.key }) {
+		if keys.Again(e.key) {
 			return nil, r.src.errorAt(e.at, "duplicate field %q", e.key)
 		}
 		es = append(es, e)

@@ -87,13 +87,17 @@ func readAll(path string, o *Options) (string, error) {
 	} else if r == nil {
 		return "", errors.New("no standard input to read")
 	}
-	return readSized(r, size, o)
+	return readSized(path, r, size, o)
 }
 
-func readSized(r io.Reader, size int, o *Options) (string, error) {
+func readSized(path string, r io.Reader, size int, o *Options) (string, error) {
+	text, err := guardText(path, stoppable{o.Context, r})
+	if err != nil {
+		return "", err
+	}
 	var b strings.Builder
 	b.Grow(size)
-	_, err := io.Copy(&b, stoppable{o.Context, r})
+	_, err = io.Copy(&b, text)
 	return b.String(), err
 }
 

@@ -713,6 +713,7 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 		}
 		r.rep.keepHint(op, history.Hint{Name: name, Value: c.v})
 	}
+	op.Hints = latestHints(op.Hints)
 	return r.readRequest(row, op)
 }
 

@@ -86,6 +86,7 @@ func (s *source) logfmtRows(visit func(*tableRow) error) error {
 	row := &tableRow{}
 	for line := range strings.Lines(s.text) {
 		*row = tableRow{src: s, line: s.line(at), at: at, fields: row.fields[:0]}
+		var keys algo.Repeats
 		words := 0
 		unquoted := "" // the latest field with a name, unless its value is quoted
 		for piece := range logfmtPieces(line) {
@@ -104,7 +105,7 @@ func (s *source) logfmtRows(visit func(*tableRow) error) error {
 			if piece.name == "" && unquoted != "" && s.looseWords[loose] == 0 {
 				s.looseWords[loose] = row.line
 			}
-			if slices.ContainsFunc(row.fields, func(other entry) bool { return other.key == field.key }) {
+			if keys.Again(field.key) {
 				return s.errorAt(field.at, "duplicate field %q", field.key)
 			}
 			if field.src != "" { // otherwise the cell is empty, as in CSV

@@ -58,6 +58,7 @@ func ReadSample(path string, o Options) (*Sample, error) {
 	// texts has, for each set of filled columns, the texts that each of those columns has shown.
 	texts := map[string][]map[history.Value]bool{}
 	harmless := map[history.Value]bool{}
+	var columns algo.Repeats
 	var names []string
 	var values []history.Value
 	err = src.rows(isHeader, func(row *tableRow) error {
@@ -84,8 +85,10 @@ func ReadSample(path string, o Options) (*Sample, error) {
 			cells := map[string]history.Value{}
 			for i, name := range names {
 				cells[name] = values[i]
+				if !columns.Again(name) {
+					sample.Columns = append(sample.Columns, name)
+				}
 			}
-			sample.Columns = algo.AppendNew(sample.Columns, names...)
 			sample.Rows = append(sample.Rows, cells)
 			sample.Lines = append(sample.Lines, int(row.line))
 		}

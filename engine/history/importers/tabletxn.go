@@ -84,9 +84,7 @@ func (r *tableReader) transaction(a *attempt) rawOp {
 		node, errText, hints := h.Details(i)
 		txn.Node = cmp.Or(txn.Node, node)
 		txn.Error = cmp.Or(txn.Error, errText)
-		for _, hint := range hints {
-			txn.Hints = setHint(txn.Hints, hint.Name, hint.Value)
-		}
+		txn.Hints = latestHints(append(txn.Hints, hints...))
 	}
 	if a.end == "abort" {
 		// The code that explains a violation recognizes this prefix, and then does not suggest that the failure

@@ -83,10 +83,13 @@ func unpack(file, kind string, size, room int64, o *Options, open func() (io.Rea
 		w.text.Grow(int(min(size, most+1)))
 		z, err := open()
 		if err == nil {
+			z, err = guardText(file, z)
+		}
+		if err == nil {
 			size, err = io.Copy(w, io.LimitReader(stoppable{o.Context, z}, most+1))
 		}
 		switch {
-		case err != nil && o.Context != nil && o.Context.Err() != nil:
+		case err != nil && o.Context != nil && o.Context.Err() != nil, errors.As(err, new(*history.Error)):
 			return "", err
 		case errors.Is(err, io.ErrUnexpectedEOF):
 			return "", &history.Error{Path: file, Msg: "damaged " + kind + " file: it is truncated or still being written"}

@@ -10,10 +10,13 @@ package importers
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"io"
 	"os"
 	"strings"
 	"unicode/utf8"
+
+	"pinyon/engine/history"
 )
 
 // windowSize is how much of a large file is in memory at a time. The whole text
@@ -100,6 +103,9 @@ func (s *source) slide(at int) (_ int, err error) {
 		if s.text, err = w.read(); err != nil || len(s.text) > left || !s.hasMoreText() {
 			return 0, err
 		}
+		if len(w.buf) > history.MaxLine/4 {
+			return 0, errors.New("a line is too long for a window") // the second try knows which lines have a limit
+		}
 		w.buf = make([]byte, 2*len(w.buf)) // a long line
 	}
 }
@@ -124,7 +130,7 @@ func (s *source) whole() *io.SectionReader {
 func (s *source) rewind(o *Options) (err error) {
 	if w := s.window; w != nil {
 		// readSized reads all that is left, and takes the size only to allocate the text at once.
-		s.text, err = readSized(s.whole(), int(w.size), o)
+		s.text, err = readSized(s.path, s.whole(), int(w.size), o)
 		s.close()
 	}
 	s.lastAt = 0

@@ -277,7 +277,8 @@ func (g *grown) twice(text string, all []int32) bool {
 // value, and were invoked only after that was overwritten; not where nothing else
 // can have left the text.
 func (g *grown) inTime(all []int32, text string, also bool) []int32 {
-	if len(g.empty) != 1 || g.empty[0] != g.initial || len(g.left[g.initial]) > 0 {
+	isLongerThanAnyPiece := len(g.sizes) == 0 || len(text) > g.sizes[len(g.sizes)-1]
+	if isLongerThanAnyPiece || len(g.empty) != 1 || g.empty[0] != g.initial || len(g.left[g.initial]) > 0 {
 		return all
 	}
 	kept := slices.DeleteFunc(slices.Clone(all), func(x int32) bool {

@@ -22,6 +22,7 @@ type Registers struct {
 	Machine        spec.Machine
 	Found, Written []int32              // by operation, the value that it read and the value that it wrote
 	values         []any                // by token; made when first needed
+	texts          map[int32]string     // by token, the results of Appends.Text so far, which takes as long as the text is
 	Needs          map[int32][]int32    // the results of cores.Explorer.Sources, by operation
 	Scans          int                  // how often cores.Explorer.Writers scanned all updates of a key
 	ByValue        map[[2]int32][]int32 // updates by key and Written value; made once Scans is large
@@ -34,6 +35,7 @@ func NewRegisters(m spec.Machine, v *history.View) *Registers {
 		return nil
 	}
 	r := &Registers{Tokens: can.Tokens, avoider: can.Avoider, Appends: can.Appends, Machine: m, Needs: map[int32][]int32{}}
+	r.texts = map[int32]string{}
 	r.Found, r.Written = spec.TokenColumns(can.Tokens, v)
 	return r
 }
@@ -70,7 +72,11 @@ func (r *Registers) Supplies(w, x int32) bool {
 	}
 	if a := r.Appends; a != nil && r.Found[x] >= 0 {
 		if piece, ok := a.Piece(w); ok {
-			text, _ := a.Text(r.Found[x])
+			text, isKnown := r.texts[r.Found[x]]
+			if !isKnown {
+				text, _ = a.Text(r.Found[x])
+				r.texts[r.Found[x]] = text
+			}
 			return strings.HasSuffix(text, piece)
 		}
 	}

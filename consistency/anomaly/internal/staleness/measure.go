@@ -119,7 +119,9 @@ func missedInString(e *cores.Explorer, x int32) []int32 {
 	pieces, isUnique := e.StringUpdates.Split(text)
 	var mayBeSeen, seen []int32
 	var sources [][]int32 // for each piece that an update must have written, those that may have
-	for _, piece := range pieces {
+	// A piece may come as often as there are updates that write it, so each counts only once.
+	for _, equalPieces := range algo.GroupBy(pieces, history.Value.Text) {
+		piece := equalPieces[0]
 		updates := e.StringUpdates.ByPiece[scope.Element{Cell: key, Value: piece}]
 		mayBeSeen = append(mayBeSeen, updates...)
 		if !isUnique || len(updates) == 0 || piece == history.String(initial) {

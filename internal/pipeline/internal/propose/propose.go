@@ -54,6 +54,9 @@ type Given struct {
 // maxDrafts limits the combinations of answers that are tried.
 const maxDrafts = 96
 
+// maxColumns limits the width of a table, since a draft compares each column with the others.
+const maxColumns = 2000
+
 // errImpossible ends a draft that the log itself refutes. Any other error is a question or a deadEnd.
 var errImpossible = errors.New("its guess cannot be right")
 
@@ -71,6 +74,9 @@ func IsDeadEnd(err error) bool { return errors.As(err, new(deadEnd)) }
 func (l *Log) Drafts(given Given) ([]Draft, error) {
 	if l.question != nil {
 		return nil, l.question
+	}
+	if len(l.sample.Columns) > maxColumns {
+		return nil, deadEndf("the table has more than %d columns; name those of an operation with --map", maxColumns)
 	}
 	drafts, err := l.draftsWith(given, false)
 	if err != nil {

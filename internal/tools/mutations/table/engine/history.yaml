@@ -306,3 +306,16 @@
   old: 'if v.Info[x] && v.Sessions == SessionsByClient {'
   new: 'if false {'
   test: TestSessionsByClient
+
+- rule: The source in a header loses its secrets.
+  file: native_header.go
+  old: 'freeTextField("source"'
+  new: 'textField("source"'
+  test: TestScripts/secrets-in-histories
+  package: cmd
+
+- rule: A string that was appended to equals the same string written whole.
+  file: long.go
+  old: 'return internString(last), true'
+  new: 'return Value{h: unique.Make(last)}, true'
+  test: TestAppendedStringEqualsTheWholeOne

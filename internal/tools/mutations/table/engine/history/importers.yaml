@@ -582,3 +582,9 @@
   old: 'plainLines[name] && mayBeCutOff(src.text)'
   new: 'false'
   test: TestDamagedLineOfATextLogIsNotPassedOver
+
+- rule: A skipped line loses its secrets.
+  file: report.go
+  old: 'text = redact.Recorded('
+  new: 'text = strings.Clone('
+  test: TestSkippedLineLosesItsPasswordBeforeItIsCut
