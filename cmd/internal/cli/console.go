@@ -35,6 +35,7 @@ type WatchedOutput struct {
 	err    atomic.Pointer[error]
 }
 
+// Write writes to the stream.
 func (w *WatchedOutput) Write(data []byte) (int, error) {
 	n, err := w.Stream.Write(data)
 	if err != nil {

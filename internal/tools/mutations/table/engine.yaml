@@ -30,8 +30,8 @@
 
 - rule: A text can grow into itself.
   file: appends.go
-  old: 'g.needed[i].text >= prefix'
-  new: 'g.needed[i].text > prefix'
+  old: 'rest(r.from+i) >= piece'
+  new: 'rest(r.from+i) > piece'
   test: TestGrowingEqualsPlainSearch
 
 - rule: An operation that neither grows nor says what it leaves ends the rule.

@@ -107,8 +107,8 @@
 
 - rule: "Hints: a value that an oracle cannot use is reported."
   file: columns.go
-  old: 'c.kind[i] = kindUnusable'
-  new: 'c.kind[i] = KindAbsent'
+  old: 'c.put(i, kindUnusable,'
+  new: 'c.put(i, KindAbsent,'
   test: TestUnusableHints
   package: consistency
 
