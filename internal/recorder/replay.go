@@ -21,8 +21,8 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
-	"pinyon/internal/redact"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/redact"
 )
 
 // replayVariable is the environment variable with the path of the history to check again.
