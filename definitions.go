@@ -187,15 +187,17 @@ type Operation[In, Out, Hints any] struct {
 //		return pinyon.Unordered
 //	})
 //
+//	func init() { byIndex.Transitive = true }
+//
 // Use it in [Definitions], or pass it to [RegisterOracle] or cmd.WithOracle. It compares only operations on the same
 // key, unless you set its field AllKeys. It leaves out an operation that lacks a required hint, or has none at all.
 // A pass has a warning if compare orders no pair, or if it needs ReadOnly and the model has none. To find that out,
 // Pinyon repeats some calls with ReadOnly set.
 //
 // compare is called with a pair in both orders, perhaps from several goroutines. If the two answers are not opposite,
-// or it panics, the check returns an error. Its hard order is assumed to be transitive: if a is before b, and b before
-// c, it must say that a is before c. That lets Pinyon ask about few pairs. Pinyon tests the assumption on a sample, and
-// compares all pairs if the test fails. An exception that the sample misses can hide a violation, but never cause one.
+// or it panics, the check returns an error. A pass obeys its answers for all pairs, which takes seconds for 10,000
+// operations of one key, and is refused above a billion pairs. So set the field Transitive of the oracle if compare
+// puts a before c whenever it puts a before b, and b before c. A few calls for each operation are then enough.
 func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, Out, Hints]) Ordering) order.Oracle {
 	names, _ := gomodel.HintNames(reflect.TypeFor[Hints]()) // the check reports the error
 	addOrder := func(v *history.View, rules *order.Rules) error {
@@ -207,13 +209,15 @@ func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, 
 		probe := readOnlyProbe{isOn: v.Read == nil, compare: func(read, other int32) Ordering {
 			return compareAt(read, other, true)
 		}}
-		err = addComparison(v, rules, reader, names, func(a, b int32) Ordering {
+		comparison := order.Comparison{Owner: &compare, Inputs: ops}
+		comparison.Compare = func(a, b int32) Ordering {
 			answer := compareAt(a, b, ops[a].ReadOnly)
 			if probe.isOn && !v.Info[a] {
 				probe.try(a, b, answer)
 			}
 			return answer
-		})
+		}
+		err = addComparison(v, rules, reader, names, comparison)
 		probe.isOn = false // later calls may be concurrent
 		if probe.matters {
 			rules.Omit("its function depends on ReadOnly, but the model does not say which operations are reads")
@@ -230,11 +234,15 @@ func allowingForClocks[In, Out, Hints any](
 ) func(a, b int32, isRead bool) Ordering {
 	clock := v.Clock().OfTimes()
 	exact := clock.Exact()
+	hasSkew := clock.OutsideSkew() != 0
 	return func(a, b int32, isRead bool) Ordering {
+		if !hasSkew && isRead == ops[a].ReadOnly { // the usual case, which needs no copies
+			return compare(ops[a], ops[b])
+		}
 		first := ops[a]
 		second := ops[b]
 		first.ReadOnly = isRead
-		if clock.OutsideSkew() == 0 {
+		if !hasSkew {
 			return compare(first, second)
 		}
 		intervals := clock
@@ -290,23 +298,23 @@ func (p *readOnlyProbe) try(a, b int32, answer Ordering) {
 	p.matters = p.compare(a, b) != answer
 }
 
-// addComparison adds to rules the order that compare gives to the operations that have the named hints.
+// addComparison adds to rules the order that c gives to the operations that have the named hints.
 func addComparison(v *history.View, rules *order.Rules, reader *gomodel.OperationReader, hintNames []string,
-	compare func(a, b int32) Ordering) error {
+	c order.Comparison) error {
 	lacking := algo.Count(v.Positions(), func(op int32) bool { return !v.Info[op] && !reader.HasHints(op) })
 	if lacking > 0 {
 		rules.Notice("its hints (%s) are missing on %d of the completed operations, which it does not order",
 			strings.Join(hintNames, ", "), lacking)
 	}
-	reason := func(a, b int32) string {
+	c.Only = reader.HasHints
+	c.Describe = reader.Describe
+	c.Reason = func(a, b int32) string {
 		if len(hintNames) == 0 {
 			return "its function puts it first"
 		}
 		return reader.HintText(a) + " comes before " + reader.HintText(b)
 	}
-	return rules.AddComparison(order.Comparison{
-		Compare: compare, Only: reader.HasHints, Describe: reader.Describe, Reason: reason,
-	})
+	return rules.AddComparison(c)
 }
 
 // NewValidity returns a rule for which reads are legal, to be the Validity of a consistency.Level. Writes follow the

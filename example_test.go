@@ -167,6 +167,8 @@ var bySeq = pinyon.NewOracle("my-store", func(a, b op) pinyon.Ordering {
 	return pinyon.Unordered
 })
 
+func init() { bySeq.Transitive = true } // as any comparison of numbers is, which spares a test of all pairs
+
 // Only the hints show that the read in this file is stale.
 func ExampleNewOracle() {
 	const file = "testdata/oracles-docs/seq.jsonl"

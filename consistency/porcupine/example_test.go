@@ -35,6 +35,7 @@ func ExampleModel_order() {
 		}
 		return porcupine.Unordered
 	}
+	model.Transitive = true // as any comparison of numbers is, which spares a test of all pairs
 	fmt.Println(porcupine.CheckOperations(model, history))
 	// Output:
 	// true

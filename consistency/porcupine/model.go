@@ -40,11 +40,14 @@ type Model struct {
 	// exposes a store whose results contradict its own order. Return Unordered if either operation timed out.
 	//
 	// Order is called with a pair in both orders, perhaps from several goroutines. If the two answers are not opposite,
-	// or it panics, the check panics. Its hard order is assumed to be transitive, so that few pairs need comparing.
-	// That is tested on a sample, and all pairs are compared if the test fails. If thousands of operations have no hard
-	// order with those around them, not all pairs of these are compared, which is a warning. So is an Order that
-	// puts no operation before another; see Allow.
+	// or it panics, the check panics. It is asked about all pairs, unless Transitive is set. It is a warning if those are
+	// more than a billion in one partition, or if Order puts no operation before another; see Allow.
 	Order func(a, b Operation) Ordering
+	// Transitive is not in Porcupine. It states that if Order has HardBefore for a and b, and for b and c, it has that for
+	// a and c too, as any comparison of numbers does. Order is then asked about a few pairs for each operation. If
+	// thousands of operations have no hard order with those around them, not all pairs of these are compared, which is
+	// a warning.
+	Transitive bool
 
 	// PendingExpires is not in Porcupine, and is optional. If positive, it assumes that an operation that timed out
 	// takes effect within this time of its call, or never. The unit is that of Operation.Call. That decides many

@@ -32,6 +32,7 @@ type NondeterministicModel struct {
 	DescribeOperationMetadata func(info any) string
 
 	Order          func(a, b Operation) Ordering // not in Porcupine; see [Model.Order]
+	Transitive     bool                          // not in Porcupine; see [Model.Transitive]
 	PendingExpires int64                         // not in Porcupine; see [Model.PendingExpires]
 	Allow          []string                      // not in Porcupine; see [Model.Allow]
 
@@ -53,6 +54,7 @@ func (nm *NondeterministicModel) ToModel() Model {
 		StepContext:               p.step,
 		Equal:                     p.equal,
 		Order:                     p.Order,
+		Transitive:                p.Transitive,
 		PendingExpires:            p.PendingExpires,
 		Allow:                     p.Allow,
 		DescribeOperation:         p.DescribeOperation,

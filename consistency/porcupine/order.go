@@ -39,8 +39,9 @@ func newComparison(ctx context.Context, m *Model, ops []Operation, v *history.Vi
 		return describeSafely(func() string { return describe(value) }, value)
 	}
 	return order.Comparison{
-		Compare: func(a, b int32) Ordering { return m.Order(ops[v.Ops[a]], ops[v.Ops[b]]) },
-		Stop:    func() bool { return ctx.Err() != nil },
+		Compare:    func(a, b int32) Ordering { return m.Order(ops[v.Ops[a]], ops[v.Ops[b]]) },
+		Transitive: m.Transitive,
+		Stop:       func() bool { return ctx.Err() != nil },
 		Describe: func(x int32) string {
 			op := ops[v.Ops[x]]
 			return fmt.Sprintf("operation %d (client %d, %.200s, Metadata %.200s)",

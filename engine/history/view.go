@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"pinyon/internal/algo"
 )
@@ -30,7 +31,7 @@ type View struct {
 	Info           []bool
 	Read           []bool // read-only by input and output; Info is never one; nil: the model cannot tell
 	Idle           []bool // Info, and read-only whatever the answer: never worth placing; nil: none
-	Rewrite        []bool // kept the value, and is no Read only because an oracle numbers it as a write; nil: none
+	Rewrite        []bool // stored the value that it found, and so is a write although it changed nothing; nil: none
 
 	// Effects is the model's answer for View.Effect, or nil. It takes an index in the history, so that every Slice
 	// can share it.
@@ -70,6 +71,10 @@ type View struct {
 	outcomes       []Outcome       // as they were recorded, by index in the history
 	errorDelays    map[int32]int64 // by index in the history; see ErrorDelay
 
+	// Memo has results that are costly to compute again. All copies and slices of a View share it, so whoever finds an
+	// entry must test that it fits. It may be nil.
+	Memo *sync.Map
+
 	counting []int32 // 0, 1, 2, ...; see complete
 }
 
@@ -88,6 +93,7 @@ func ValidView(h History) (*View, error) {
 
 func newView(about *About, c *calls) *View {
 	v := &View{Ties: about.Header.Ties, ClockError: about.Header.ClockError, Order: about.Order, Untimed: about.Untimed, Hints: Columns{}}
+	v.Memo = new(sync.Map)
 	v.TimeOrigin = about.Header.TimeOrigin
 	v.PendingExpires = about.Header.PendingExpires
 	v.outcomes = c.outcome

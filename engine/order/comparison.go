@@ -1,18 +1,18 @@
 package order
 
-// This file turns a function that compares two operations into relations. Asking it about every pair would be far too
-// slow for a long history, and the engine is fastest with a Clock. So the function is asked about few pairs, and the
-// rest follows by transitivity (comparison_chains.go). The result becomes a Clock if one can express it
+// This file turns a function that compares two operations into relations. The engine would ask such a function about
+// every pair again and again, and is fastest with a Clock. So the function is asked about few pairs, and the rest is
+// derived by transitivity (comparison_chains.go). The result becomes a Clock if one can express it
 // (comparison_clock.go), and explicit edges otherwise.
 //
 // Every derived edge is the end of a path of the function's own answers through completed operations, and any order
 // that obeys those answers obeys the edge. So a function that is not transitive can cause no false violation. It can
-// only have answers that were missed. A sample of pairs looks for those, and if it finds one, all pairs are compared.
+// only have answers that were missed, which comparison_pairs.go looks for. If there is one, the engine gets the function
+// itself, as a Pair.
 
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 
@@ -35,7 +35,7 @@ const (
 
 // String returns the name of the constant.
 func (o Ordering) String() string {
-	if o < Unordered || o > SoftAfter {
+	if !o.isValid() {
 		return fmt.Sprintf("Ordering(%d)", int8(o))
 	}
 	return [...]string{"Unordered", "HardBefore", "HardAfter", "SoftBefore", "SoftAfter"}[o]
@@ -46,13 +46,22 @@ func (o Ordering) reversed() Ordering {
 	return [...]Ordering{Unordered, HardAfter, HardBefore, SoftAfter, SoftBefore}[o]
 }
 
+func (o Ordering) isValid() bool { return o >= Unordered && o <= SoftAfter }
+
+func (o Ordering) isOppositeOf(reverse Ordering) bool { return o.isValid() && reverse == o.reversed() }
+
 func (o Ordering) isHard() bool { return o == HardBefore || o == HardAfter }
 
 // Comparison is an oracle's order as a function of two operations.
 type Comparison struct {
-	// Compare is called with two different operations, in both orders, and must give opposite answers. Its hard order
-	// should be transitive. It may be called concurrently, and for as long as the relations are in use.
+	// Compare is called with two different operations, in both orders, and must give opposite answers. It may be called
+	// concurrently, and for as long as the relations are in use.
 	Compare func(a, b int32) Ordering
+	// Transitive states that the hard order of Compare is transitive; see [Oracle].
+	Transitive bool
+	// Owner and Inputs may spare a repeated test of all pairs, since a check applies an oracle several times. Owner is a
+	// pointer that stands for the function, and Inputs are all else on which its answers depend.
+	Owner, Inputs any
 	// Only selects the operations that Compare can take.
 	Only Filter
 	// Stop, if set, reports that the time for the check is over. The derivation then ends early, with a Pair.
@@ -71,6 +80,7 @@ type Compared struct {
 	view       *history.View
 	scopes     [][]int32 // the lists of operations that are compared with each other, each in the order of the calls
 	hard, soft []Relation
+	function   *Pair  // the function's own hard order
 	isOrdered  []bool // by operation: hard order relates it to another. It is nil if all pairs are compared
 	notice     string
 	omission   string
@@ -79,6 +89,10 @@ type Compared struct {
 
 // AddComparison adds the order that c gives. It fails if the function panics or contradicts itself.
 func (r *Rules) AddComparison(c Comparison) error {
+	c.Transitive = c.Transitive || r.isTransitive
+	if c.Stop == nil {
+		c.Stop = r.Stop
+	}
 	compared, err := NewCompared(r.View, c, !r.isPerKey)
 	if err != nil {
 		return err
@@ -101,9 +115,14 @@ type comparisonLimits struct {
 	total int
 	// sample is the least size of the sample. A scope with no more pairs than its share of that is tested in full.
 	sample int
+	// allPairs is for the test of a function that is not stated to be transitive. More pairs are not tested, and a pass
+	// is then incomplete.
+	allPairs int64
 }
 
-var defaultComparisonLimits = comparisonLimits{singles: 10_000_000, total: 200_000_000, sample: 100_000}
+var defaultComparisonLimits = comparisonLimits{
+	singles: 10_000_000, total: 200_000_000, sample: 100_000, allPairs: 1_000_000_000,
+}
 
 // Two reasons to compare all pairs.
 var (
@@ -118,16 +137,17 @@ func newCompared(v *history.View, c Comparison, allKeys bool, limits comparisonL
 	if !allKeys && len(v.KeyName) > 1 {
 		compared.scopes = groupByKey(v, ops)
 	}
+	compared.function = compared.pair(HardBefore, allKeys)
 	d := &derivation{Compared: compared, limits: limits}
 	err := d.run()
 	if failure := compared.Err(); failure != nil {
 		return nil, failure
 	}
 	if err != nil {
-		if compared.omission != "" {
-			err = errTooWide // the sample may have hit a pair that was skipped
+		if d.skippedSingles {
+			err = errTooWide // the test may have hit a pair that was skipped
 		}
-		compared.hard = []Relation{compared.pair(HardBefore, allKeys)}
+		compared.hard = []Relation{compared.function}
 		compared.isOrdered = nil
 		compared.omission = ""
 		compared.notice = err.Error() + ", so all pairs of operations are compared, which is slow for a long history"
@@ -158,7 +178,7 @@ func (c *Compared) pair(answer Ordering, allKeys bool) *Pair {
 // AddTo adds the order to r, whose View must have the same operations at the same positions.
 func (c *Compared) AddTo(r *Rules) {
 	for _, relation := range c.hard {
-		r.AddHard("", relation)
+		r.Hard = append(r.Hard, Source{Relation: relation, function: c.function})
 	}
 	for _, relation := range c.soft {
 		r.AddSoft("", relation)
@@ -168,6 +188,7 @@ func (c *Compared) AddTo(r *Rules) {
 	}
 	if c.omission != "" {
 		r.Omissions = append(r.Omissions, c.omission)
+		r.SkipsPairs = true
 	}
 	hasPair := slices.ContainsFunc(c.scopes, func(ops []int32) bool { return len(ops) > 1 })
 	if hasPair || slices.ContainsFunc(c.view.Positions(), c.isLeftOut) {
@@ -204,8 +225,7 @@ func (c *Compared) Err() error {
 // ask returns the function's answer, after checking it against the answer for the reversed pair.
 func (c *Compared) ask(a, b int32) Ordering {
 	answer, reverse, cause := c.askBothWays(a, b)
-	isValid := answer >= Unordered && answer <= SoftAfter
-	if cause == nil && isValid && reverse == answer.reversed() {
+	if cause == nil && answer.isOppositeOf(reverse) {
 		return answer
 	}
 	pair := fmt.Sprintf("a is %s and b is %s", c.Describe(a), c.Describe(b))
@@ -213,7 +233,7 @@ func (c *Compared) ask(a, b int32) Ordering {
 	switch {
 	case cause != nil:
 		err = fmt.Errorf("the function panicked: %v; %s", cause, pair)
-	case !isValid:
+	case !answer.isValid():
 		err = fmt.Errorf("the function returned %v, which is none of the five answers; %s", answer, pair)
 	default:
 		err = fmt.Errorf("the function contradicts itself: it returns %v for (a, b), so it must return %v for (b, a), "+
@@ -231,10 +251,13 @@ func (c *Compared) askBothWays(a, b int32) (answer, reverse Ordering, cause any)
 // derivation is the state of deriving the relations of a Compared.
 type derivation struct {
 	*Compared
+	pairTest
 	limits     comparisonLimits
 	work       int // pairs compared, and the cost of the edges that are kept
 	singleWork int // pairs of single operations compared
 	sawSoft    bool
+	// skippedSingles says that some pairs of single operations were not compared.
+	skippedSingles bool
 
 	chain, position []int32 // by operation: its chain in the cover of its scope, and its index in that chain
 	clock           *Clock
@@ -258,10 +281,10 @@ func (d *derivation) run() (err error) {
 	d.clock = &Clock{Name: "order", Reason: d.Reason, Within: make([]int32, n)}
 	d.clock.In = slices.Repeat([]int64{InNever}, n)
 	d.clock.Out = slices.Repeat([]int64{OutNever}, n)
-	random := rand.New(rand.NewPCG(1, 2))
+	d.startPairTest()
 	for _, ops := range d.scopes {
 		cover := newChainCover(d, ops)
-		if !cover.agreesWithSample(random) || !cover.addToClockOrEdges() {
+		if !cover.addToClockOrEdges() || !cover.agreesWithFunction() {
 			return errNotTransitive
 		}
 	}
@@ -272,23 +295,31 @@ func (d *derivation) run() (err error) {
 		d.hard = append(d.hard, d.clock)
 	}
 	if len(d.edges) > 0 {
-		d.addEdgesWithinKeys()
+		if !d.addEdgesWithinKeys() {
+			return errNotTransitive
+		}
 		edges, _ := NewEdges(n, d.edges, d.Reason) // no edge is a loop, so there is no error
 		d.hard = append(d.hard, edges)
 	}
+	d.finishPairTest()
 	return nil
 }
 
 // addEdgesWithinKeys makes the order of each key complete without the operations of other keys. The edges leave out
 // what follows by transitivity, but some levels are checked key by key, and would lose a path through another key.
-func (d *derivation) addEdgesWithinKeys() {
+// It reports false if the order of some key lacks an answer of the function.
+func (d *derivation) addEdgesWithinKeys() bool {
 	if len(d.scopes) > 1 || together(d.view.Key) {
-		return
+		return true
 	}
 	d.singleWork = 0
 	clear(d.position)
 	for _, ops := range groupByKey(d.view, d.scopes[0]) {
-		newChainCover(d, ops).eachEdge(func(a, b int32) {
+		cover := newChainCover(d, ops)
+		if d.testsAll && !cover.agreesWithFunction() {
+			return false
+		}
+		cover.eachEdge(func(a, b int32) {
 			d.isOrdered[a] = true
 			d.isOrdered[b] = true
 			if !d.clock.Precedes(a, b) {
@@ -296,6 +327,7 @@ func (d *derivation) addEdgesWithinKeys() {
 			}
 		})
 	}
+	return true
 }
 
 // compare is ask, and counts the work.

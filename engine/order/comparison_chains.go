@@ -8,7 +8,6 @@ package order
 // the end of a chain, and takes a few calls. One log is one chain, and four shards are four.
 
 import (
-	"math/rand/v2"
 	"slices"
 	"sort"
 )
@@ -128,8 +127,7 @@ func (c *chainCover) mayCompareSingles(distance int) bool {
 	if distance <= nearby || c.singleWork <= c.limits.singles {
 		return true
 	}
-	c.omission = "thousands of operations are pending or have no hard order with those around them, " +
-		"and not all pairs of these were compared"
+	c.skippedSingles = true
 	return false
 }
 
@@ -199,34 +197,6 @@ func (c *chainCover) implies(a, b int32) bool {
 	links := c.links[[2]int32{c.chain[a], c.chain[b]}]
 	first := sort.Search(len(links), func(i int) bool { return links[i].count > c.position[a] })
 	return first < len(links) && links[first].start <= c.position[b]
-}
-
-// agreesWithSample tests transitivity. It reports whether the cover implies just the hard order that the function
-// gives, on a sample of pairs. Each operation is paired with several that are nearby, and with one from anywhere.
-func (c *chainCover) agreesWithSample(random *rand.Rand) bool {
-	const leastPerOp = 8
-	perOp := max(leastPerOp, c.limits.sample/max(1, c.view.N))
-	for i, op := range c.ops {
-		for k := range min(i, perOp) {
-			distance := k + 1
-			switch {
-			case i <= perOp: // all earlier operations are taken
-			case k%leastPerOp == 0:
-				distance = 1 + random.IntN(i)
-			default:
-				distance = 1 + random.IntN(min(i, max(nearby, perOp)))
-			}
-			if !c.agreesOn(c.ops[i-distance], op) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-func (c *chainCover) agreesOn(a, b int32) bool {
-	answer := c.compare(a, b)
-	return c.implies(a, b) == (answer == HardBefore) && c.implies(b, a) == (answer == HardAfter)
 }
 
 // countWhile returns how many of the indexes from 0 to n-1 satisfy holds, which must be true of a prefix. It takes

@@ -92,8 +92,8 @@ func (c *Compared) precedes(a, b int32) bool {
 	return slices.ContainsFunc(c.hard, func(r Relation) bool { return r.Precedes(a, b) })
 }
 
-// The derived order never has a pair that the function does not force. It has all of them if the function is
-// transitive, or if the sample has all pairs. Logs, shards and intervals become a clock.
+// The derived order never has a pair that the function does not force. It has all of them, unless the function is
+// falsely stated to be transitive. Logs, shards and intervals become a clock.
 func TestComparisonEqualsAllPairs(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for i := range effort.Cases(1000, 20_000) {
@@ -101,11 +101,10 @@ func TestComparisonEqualsAllPairs(t *testing.T) {
 		v := comparisonView(r, 1+r.IntN(70), 1+r.IntN(2), 0.15*float64(r.IntN(2)))
 		before := randomOrder(r, kind, v.N)
 		limits := defaultComparisonLimits
-		isFullSample := r.IntN(3) == 0
-		if !isFullSample {
-			limits.sample = 0
-		}
-		c, err := newCompared(v, comparisonOf(before), false, limits)
+		limits.sample = 0
+		comparison := comparisonOf(before)
+		comparison.Transitive = r.IntN(2) == 0
+		c, err := newCompared(v, comparison, false, limits)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +118,7 @@ func TestComparisonEqualsAllPairs(t *testing.T) {
 		got, want := forced(v, c.precedes), forced(v, before)
 		for a := range v.N {
 			for b := range v.N {
-				mayMiss := kind == "noisy" && !isFullSample
+				mayMiss := kind == "noisy" && comparison.Transitive
 				if got[a][b] != want[a][b] && (got[a][b] || !mayMiss) {
 					t.Fatalf("case %d (%s): %d before %d is %v, want %v", i, kind, a, b, got[a][b], want[a][b])
 				}
@@ -148,16 +147,23 @@ func TestComparisonSaysWhenItDepartsFromTheRule(t *testing.T) {
 		name, notice, omission string
 		before                 func(a, b int32) bool
 		limits                 comparisonLimits
+		isStated               bool
 	}{
 		{name: "only neighbors", notice: "not transitive", before: func(a, b int32) bool { return b == a+1 }},
 		{name: "too much work", notice: "very many", before: cmp.Less[int32], limits: comparisonLimits{total: 100}},
 		{
-			name: "many without hints", omission: "not all pairs",
+			name: "too many pairs", omission: "about all 1,999,000 pairs of operations, and the limit is 1,998,999; if its",
+			limits: comparisonLimits{singles: 100, total: 1 << 30, allPairs: n*(n-1)/2 - 1}, before: cmp.Less[int32],
+		},
+		{
+			name: "many without hints", omission: "not all pairs", isStated: true,
 			limits: comparisonLimits{singles: 100, total: 1 << 30},
 			before: func(a, b int32) bool { return a%2 == 0 && b%2 == 0 && a < b },
 		},
 	} {
-		compared, err := newCompared(v, comparisonOf(c.before), true, cmp.Or(c.limits, defaultComparisonLimits))
+		comparison := comparisonOf(c.before)
+		comparison.Transitive = c.isStated
+		compared, err := newCompared(v, comparison, true, cmp.Or(c.limits, defaultComparisonLimits))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,8 +53,8 @@ package order
 // An oracle that is a function of two operations becomes a clock too, if one can express its order, and otherwise
 // explicit edges (comparison.go). Pinyon sorts the completed operations into chains with the function, merges the
 // chains, and takes the rest from transitivity. Each derived edge follows from the function's own answers about
-// completed operations, so it is true even if the function is not transitive. A sample of pairs looks for answers that
-// were missed.
+// completed operations, so it is true even if the function is not transitive. A test of all pairs looks for answers that
+// were missed, unless the user states that the function is transitive (comparison_pairs.go).
 //
 // # Chains and start arrays
 //

@@ -94,9 +94,14 @@ type Source struct {
 	// NamesSources strengthens SeenBy: a write that the relation puts before such a read is the very one that it saw.
 	NamesSources bool
 
-	seenBy *Filter // see SeenBy; a pointer keeps Source comparable
-	span   *Span   // from which RealTime made the relation, if that moves calls in a history ordered by its lines
+	seenBy   *Filter // see SeenBy; a pointer keeps Source comparable
+	function *Pair   // the hard order of the Comparison from which the relation was derived, or nil
+	span     *Span   // from which RealTime made the relation, if that moves calls in a history ordered by its lines
 }
+
+// Function returns the answers of the Comparison from which s was derived, or nil. Unlike the edges of s, these include
+// the pairs that follow by transitivity.
+func (s Source) Function() *Pair { return s.function }
 
 // RepeatsRealTime reports whether s is real time that an oracle has added, and so says nothing about the hints.
 func (s Source) RepeatsRealTime() bool { return strings.HasSuffix(s.Name, ": "+RealTimeName) }
@@ -129,9 +134,14 @@ type Rules struct {
 	// operations. If they are not, a pass is vacuous. Where it is nil, the check
 	// judges by which operations have the oracle's hints.
 	Defined *bool
+	// SkipsPairs says that the hard order may lack some answers of a Comparison. One of the Omissions says why.
+	SkipsPairs bool
+	// Stop, if set, reports that the time for the check is over. It serves a Comparison that has no Stop of its own.
+	Stop func() bool
 
-	isPerKey    bool              // the rules are those of an oracle of which only pairs of one key will be kept
-	statementOf map[string]string // see StatementOf
+	isTransitive bool              // the rules are those of an oracle that is stated to be Transitive
+	isPerKey     bool              // the rules are those of an oracle of which only pairs of one key will be kept
+	statementOf  map[string]string // see StatementOf
 }
 
 // Finding is a contradiction between the hints of a few operations.
@@ -201,6 +211,10 @@ type Oracle struct {
 	// AllKeys: it orders operations of different keys, which makes any level
 	// non-local (see package consistency/internal/question). Otherwise only pairs of one key are kept.
 	AllKeys bool
+	// Transitive states that the hard order of its function is transitive: if that puts a before b, and b before c, it also
+	// puts a before c. Comparisons of numbers, tuples and vector clocks all do. The function is then asked about a few
+	// pairs for each operation, and otherwise about all pairs. It concerns only an oracle that is made from a [Comparison].
+	Transitive bool
 	// ShardHints only describe an oracle with AllKeys: it compares operations that have the same values of these hints.
 	ShardHints []string
 	// Order adds to r what v's hints say. An error is the oracle's own fault
@@ -239,11 +253,14 @@ type Oracle struct {
 func (o *Oracle) Apply(r *Rules) error {
 	sub := NewRules(withPendingReads(r.View))
 	sub.isPerKey = !o.AllKeys
+	sub.isTransitive = o.Transitive
+	sub.Stop = r.Stop
 	sub.LevelOrder = slices.DeleteFunc(slices.Clone(r.Hard), func(s Source) bool { return s.Hint })
 	if err := o.Order(sub.View, sub); err != nil {
 		return fmt.Errorf("oracle %s: %w", o.Name, err)
 	}
 	r.Defined = sub.Defined
+	r.SkipsPairs = r.SkipsPairs || sub.SkipsPairs
 	r.Gaps = append(r.Gaps, sub.Gaps...)
 	r.Omissions = append(r.Omissions, sub.Omissions...)
 	for omission, statement := range sub.statementOf {
@@ -343,5 +360,8 @@ type oneKey struct {
 	Relation
 	key []int32
 }
+
+// WithinKeys returns the relation that o limits, and the key of each operation.
+func (o *oneKey) WithinKeys() (Relation, []int32) { return o.Relation, o.key }
 
 func (o *oneKey) Precedes(a, b int32) bool { return o.key[a] == o.key[b] && o.Relation.Precedes(a, b) }

@@ -45,6 +45,7 @@ func main() {
 		log.Fatal("usage: go run . HISTORY")
 	}
 	tally := pinyon.NewOracle("tally-go", compare)
+	tally.Transitive = true // as any comparison of numbers is
 	options := pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{tally}}}
 	result, err := pinyon.CheckFile(context.Background(), os.Args[1], options)
 	if err != nil {

@@ -80,7 +80,7 @@ func aboutOrder() []*clause {
 			}
 			return errNeedsDecider
 		},
-		omits: (*Question).untestedSessions,
+		omits: func(q *Question) []Reservation { return append(q.untestedSessions(), q.omittedByLevel()...) },
 	}, {
 		kind: spec.ClauseHints, allowsPlainSearch: true,
 		requiredBy: oracleNames,
@@ -211,6 +211,16 @@ func nameIf(isRequired bool, name string) []string {
 
 func oracleNames(q *Question) []string {
 	return algo.Map(q.Oracles, func(o order.Oracle) string { return o.Name })
+}
+
+// omittedByLevel returns a reservation for each part of its order that a level in Go has left out.
+func (q *Question) omittedByLevel() []Reservation {
+	return algo.Map(q.levelOmissions, func(why string) Reservation {
+		return Reservation{
+			Warning: remark.ClauseUnchecked.About(string(spec.ClauseOrder)), Kind: spec.ClauseOrder,
+			What: "level " + q.Level.Name + " was not applied in full", Why: why,
+		}
+	})
 }
 
 func testLevelOrder(b budget.Budget, s *Subhistory, ops []int32) error {

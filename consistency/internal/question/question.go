@@ -29,6 +29,8 @@ type Terms struct {
 	Oracles []order.Oracle
 	OnlyKey *string // if not nil, only this key is checked
 	Debug   bool    // the model's steps must leave their argument alone
+	// Stop reports that the time for the check is over, so that a user's function need not order more pairs. It may be nil.
+	Stop func() bool
 
 	placed *placement // is derived from the others; nil without exact positions
 }
@@ -52,6 +54,8 @@ type Question struct {
 
 	clauses    []*clause
 	oracleUses []oracleUse
+	// levelOmissions say what the function of a level in Go has left unordered.
+	levelOmissions []string
 	// unapplied are the oracles that were given at a level which has no order for them. They are not among the Oracles.
 	unapplied []order.Oracle
 	*memory
@@ -98,6 +102,7 @@ func New(t Terms) (*Question, error) {
 	}
 	q := &Question{Terms: t, View: s.View, Whole: s.View.Positions(), Rules: order.NewRules(s.View)}
 	q.unapplied = unapplied
+	q.Rules.Stop = t.Stop
 	if err := q.addOrder(); err != nil {
 		return nil, err
 	}
@@ -185,6 +190,7 @@ func (q *Question) addOrder() error {
 		if err := q.Level.Order(q.View, q.Rules); err != nil {
 			return fmt.Errorf("level %s: %w", q.Level.Name, err)
 		}
+		q.levelOmissions = slices.Clone(q.Rules.Omissions)
 	}
 	for i := range q.Oracles {
 		use, err := applyOracle(adapt(q.Level, q.View, &q.Oracles[i]), q.Rules)

@@ -124,14 +124,15 @@ func Start(
 	ctx context.Context, s *spec.Subject, level levels.Level, o Options,
 ) (q *question.Question, b budget.Budget, end func(), err error) {
 	started := time.Now()
+	o = WithDefaults(o)
 	terms := question.Terms{Subject: s, Level: level, Oracles: o.Oracles, Debug: o.Debug}
+	terms.Stop = func() bool { return ctx.Err() != nil || o.Timeout > 0 && time.Since(started) > o.Timeout }
 	if o.HasOnlyKey {
 		terms.OnlyKey = new(o.OnlyKey)
 	}
 	if q, err = question.New(terms); err != nil {
 		return nil, b, nil, err
 	}
-	o = WithDefaults(o)
 	left := o.Timeout
 	if left > 0 { // the level and the oracles have taken some
 		left = max(left-time.Since(started), time.Nanosecond)

@@ -73,7 +73,7 @@ func byDropIn(etcd porcupine.Model, ops []porcupine.Operation,
 			ClientId: op.ClientId, Input: op.Input, Output: op.Output, Call: op.Call, Return: op.Return,
 		})
 	}
-	m := dropin.Model{Init: etcd.Init, Step: etcd.Step, Equal: etcd.Equal, Order: order}
+	m := dropin.Model{Init: etcd.Init, Step: etcd.Step, Equal: etcd.Equal, Order: order, Transitive: true}
 	return string(dropin.CheckOperationsTimeout(m, history, *timeout))
 }
 
