@@ -351,6 +351,7 @@ func TestOracleFunctionIsCalledFewTimes(t *testing.T) {
 			}
 			return pinyon.Unordered
 		})
+		oracle.Transitive = true
 		got := verdictOf(t, h, withOracle(oracle))
 		if perOp := calls.Load() / int64(n); got != pinyon.Consistent || perOp > 40 {
 			t.Errorf("%s: %v after %d calls for each operation", rule.name, got, perOp)
@@ -478,6 +479,31 @@ func TestValidityFunctionEqualsBoundedStaleness(t *testing.T) {
 	}
 	if min(counts[pinyon.Consistent], counts[pinyon.Violation]) < cases/10 {
 		t.Errorf("one verdict is rare: %v", counts)
+	}
+}
+
+// The read overlaps most writes. The validity accepts it after the last, but not near the version that its hint names.
+func TestValidityFunctionIsAskedAtTheHintedVersion(t *testing.T) {
+	h := &history.Of[call, int]{}
+	for i, value := range []int64{1, 2, 3, 4, 5, 6, 7, 1} {
+		h.Ops = append(h.Ops, history.Op[call, int]{
+			F: "write", In: call{write: true, value: int(value)}, Invoke: int64(20 * i), Return: int64(20*i + 10),
+			Hints: []history.Hint{{Name: "index", Value: history.Int(int64(i + 1))}},
+		})
+	}
+	h.Ops = append(h.Ops, history.Op[call, int]{
+		Process: 1, F: "read", Out: 1, Invoke: 15, Return: 155, Hints: []history.Hint{{Name: "applied", Value: history.Int(1)}},
+	})
+	for refused, want := range map[string]pinyon.Kind{"[0 1] [0 1 2] [1 2 3]": pinyon.Vacuous, "": pinyon.Consistent} {
+		options := pinyon.Options{Oracles: []string{"applied-index"}}
+		options.Definitions.Level = anyOfTheLast(3)
+		options.Definitions.Level.Validity = pinyon.NewValidity("nearly", 3,
+			func(states []int, r pinyon.Operation[any, int, struct{}]) bool {
+				return slices.Contains(states, r.Output) && !strings.Contains(refused, fmt.Sprint(states))
+			})
+		if result, err := pinyon.Check(t.Context(), h, register, options); err != nil || result.Kind != want {
+			t.Errorf("without the states %v: got %v, %v", refused, result, err)
+		}
 	}
 }
 

@@ -138,7 +138,7 @@ func TestFailingFastSkipsAReadThatTheValidityFrees(t *testing.T) {
 	if err != nil || v.Kind != spec.Violation || v.Parts[0].Kind == spec.Violation {
 		t.Fatalf("got %+v, %v", v, err)
 	}
-	if !strings.Contains(strings.Join(v.Notices().Texts(), " "), "in a sample of states") {
+	if !strings.Contains(strings.Join(v.Notices().Texts(), " "), "wherever it was asked") {
 		t.Errorf("the notices do not say what the verdict rests on: %q", v.Notices().Texts())
 	}
 }

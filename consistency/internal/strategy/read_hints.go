@@ -5,10 +5,11 @@ package strategy
 //
 // Most such validities are a variant of bounded-staleness:k: operations follow real time, and a read must return what
 // one of the last k versions gives. That built-in level can use all hints. Its violation counts if the validity accepts
-// no more than it does, and its pass if the validity accepts no less either (validity_probe.go). Otherwise the hints are
-// shown to hold only if each read can stand where they put it.
+// no more than it does (validity_probe.go). Its pass counts if the validity accepts no less either, and accepts every
+// read in the order of that pass. Otherwise the hints are shown to hold only if each read can stand where they put it.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -30,10 +31,13 @@ func (c *checker) withReadHints(first *spec.Verdict) (*spec.Verdict, error) {
 	level := c.level
 	level.KeepsHintedPlaces = true
 	v, err := c.checkAgainAt(level, first)
-	if err == nil && v.Kind == spec.Violation {
+	if err != nil {
+		return nil, err
+	}
+	if v.Kind == spec.Violation {
 		return first, nil
 	}
-	return v, err
+	return withEvidenceOf(first, v), nil
 }
 
 // byBoundedStaleness returns the verdict of that level, or nil if it says nothing about the level of c.
@@ -53,6 +57,18 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 	v, err := c.checkAgainAt(level, first)
 	if err != nil || v.Kind == spec.Consistent && probe.acceptsLess {
 		return nil, err
+	}
+	if v.Kind == spec.Consistent {
+		// The probe has asked about only some states. This asks about those that the reads of the pass have before them.
+		inRealTime := plan.Outcome{Keys: c.withReadsInRealTime(v.Parts)}
+		if !v.Split {
+			inRealTime = plan.Outcome{Part: inRealTime.Keys[0]}
+		}
+		confirmed, err := c.question.Gate(c.budget, question.Answer{Outcome: inRealTime})
+		if err != nil || confirmed.Kind != spec.Consistent {
+			return nil, err
+		}
+		v = withEvidenceOf(first, v)
 	}
 	for i, part := range v.Parts {
 		switch {
@@ -74,14 +90,44 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 	}
 	if v.Kind != spec.Unknown {
 		remark.LevelMeaning.Note(v, fmt.Sprintf("the hints of reads were checked as at %s, since the validity of level %s "+
-			"is at least as strict in a sample of states. If it means something else, set its Versions to 0",
+			"was at least as strict wherever it was asked. If it means something else, set its Versions to 0",
 			level.Name, c.level.Name))
 	}
 	return v, nil
 }
 
-// checkAgainAt returns the verdict at another level, under the name of the first. A pass gets the evidence of the first,
-// which is what a proof of that level needs.
+// withReadsInRealTime takes parts in whose witnesses each read stands at the version that it saw. In the result, it
+// stands as close to that version as it can without preceding an operation that returned before its call.
+func (c *checker) withReadsInRealTime(parts []spec.Part) []spec.Part {
+	realTime := order.RealTime(c.view, order.Span{})
+	place := make([]int64, c.view.N)
+	return algo.Map(parts, func(p spec.Part) spec.Part {
+		for i, op := range p.Witness {
+			place[op] = 2 * int64(i) // the odd places are for the reads that move
+		}
+		byCall := slices.Clone(p.Witness)
+		order.SortBy(byCall, c.view.Call)
+		for _, source := range realTime {
+			clock := source.Relation.(*order.Clock)
+			byReturn := slices.Clone(p.Witness)
+			order.SortBy(byReturn, clock.Out)
+			latest := int64(-1) // of the places of the operations that have returned
+			for _, op := range byCall {
+				for ; len(byReturn) > 0 && clock.Precedes(byReturn[0], op); byReturn = byReturn[1:] {
+					latest = max(latest, place[byReturn[0]])
+				}
+				if c.view.Read[op] && latest > place[op] {
+					place[op] = latest | 1
+				}
+			}
+		}
+		algo.Sort32StableFunc(byCall, func(a, b int32) int { return cmp.Compare(place[a], place[b]) })
+		p.Witness = byCall
+		return p
+	})
+}
+
+// checkAgainAt returns the verdict at another level, under the name of the first.
 func (c *checker) checkAgainAt(level levels.Level, first *spec.Verdict) (*spec.Verdict, error) {
 	q, err := c.question.AtLevel(level, false /* byKey */)
 	if err != nil {
@@ -100,13 +146,18 @@ func (c *checker) checkAgainAt(level levels.Level, first *spec.Verdict) (*spec.V
 			v.Clauses[i].Name = c.level.Name
 		}
 	}
+	return v, nil
+}
+
+// withEvidenceOf gives a pass the evidence of the first, which is what a proof of that level needs. It returns v.
+func withEvidenceOf(first, v *spec.Verdict) *spec.Verdict {
 	if v.Kind == spec.Consistent {
 		v.Parts = first.Parts
 		v.Split = first.Split
 		v.ReadsByHints = first.ReadsByHints
 		v.ExactPositions = first.ExactPositions
 	}
-	return v, nil
+	return v
 }
 
 // hasOrderOf reports whether each clock of a built-in level is also one of the level of c.
