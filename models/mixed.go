@@ -333,6 +333,12 @@ func (m *mixture) makeView(h *history.Raw) {
 		if v.Read != nil {
 			v.Read[x] = s.View.Read[at]
 			v.Idle[x] = s.View.Idle[at]
+			if s.View.IsRewrite(at) {
+				if v.Rewrite == nil {
+					v.Rewrite = make([]bool, v.N)
+				}
+				v.Rewrite[x] = true
+			}
 		}
 	}
 }

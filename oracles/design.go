@@ -151,9 +151,6 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.ChecksHints = true
 	o.Bound = d.staleness.bound()
 	o.Statements = d.statements()
-	if d.design.idleWrites == idleNew || d.assumesNewNumbers() {
-		o.Rewrites = d.numberedRewrites
-	}
 	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions(), d.strictAssumptions())
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d

@@ -96,9 +96,6 @@ func (d *document) writeHistoryOf(v *history.View) *writeHistory {
 		realTime:   realTimeOf(v),
 		sharesLog:  d.sharesLog(),
 	}
-	for _, op := range d.numberedRewrites(v) {
-		h.isWrite[op] = true
-	}
 	h.assignments = assignmentsOf(v, h.isWrite)
 	writers := map[assignment]int{}
 	for op := range int32(v.N) {

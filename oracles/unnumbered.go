@@ -57,33 +57,6 @@ func lateWaiters(v *history.View, numbers *orderBy) map[int32]bool {
 	return cameTooLate
 }
 
-// numberedRewrites is order.Oracle.Rewrites for a store that numbers every write. It takes the reads that stored the
-// value which they found, and that have the hints of a write.
-func (d *document) numberedRewrites(v *history.View) (ops []int32) {
-	names := partNames(d.unique)
-	if d.hasHardOrderBy() {
-		names = partNames(d.orderBy.write)
-	} else if d.readsFrom != nil {
-		names = []string{d.readsFrom.write}
-	}
-	if names == nil {
-		return nil
-	}
-	hint := v.Hints[names[0]]
-	for op := range int32(v.N) {
-		// Most reads have no input. That is cheaper to see than to ask the model.
-		if !v.Read[op] || !hint.Has(op) || v.In != nil && v.In.At(int(op)) == history.Absent {
-			continue
-		}
-		effect := v.Effect(op)
-		isExempt := effect.Incidental || slices.Contains(d.except, v.FName[v.F[op]])
-		if rewrites(effect) && effect.Removal != history.Removes && !isExempt {
-			ops = append(ops, op)
-		}
-	}
-	return ops
-}
-
 // markUnnumberedWrites adds the writes to n.mayBeIdle of which the model says that they may need no number. It also
 // sets n.dependsOnChanges. c is the clock of order_by, or nil.
 func (n *numberedView) markUnnumberedWrites(c *order.Clock, r *order.Rules) {

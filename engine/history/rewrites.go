@@ -1,11 +1,17 @@
 package history
 
 // This file is about rewrites. A rewrite is an operation whose result shows that it stored the value which it found,
-// and that the store numbered like any other write. An example is a compare-and-set from 1 to 1 with a log index of
-// its own. It occupies that position, and is ordered as a write. But a replica that lacks it still has the latest
-// value, so no read is stale for missing it.
+// such as a successful compare-and-set from 1 to 1. Its model may call it read-only, but the store handles it as a
+// write. So it is a write to every level and oracle, and cannot be stale. But a replica that lacks it still has the
+// latest value, so no read is stale for missing it.
 
 import "slices"
+
+// IsRewrite reports whether a read-only operation with this effect is a rewrite. A delete that finds no key is none,
+// and neither is an operation that concerns no data.
+func (e Effect) IsRewrite() bool {
+	return (e.Stores != Absent || e.Change == Writes) && e.Removal != Removes && !e.Incidental
+}
 
 // IsRewrite reports whether View.Rewrite marks operation i.
 func (v *View) IsRewrite(i int32) bool { return v.Rewrite != nil && v.Rewrite[i] }

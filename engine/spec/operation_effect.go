@@ -33,6 +33,12 @@ func (m *untyped) effectOf(c call) history.Effect {
 	return m.derivedEffect(c)
 }
 
+// isRewrite reports whether a completed operation, which changes no state, stored the value that it found.
+func (m *untyped) isRewrite(c call) bool {
+	saysWhatIsStored := m.effect != nil || m.values != nil || m.writes != nil
+	return saysWhatIsStored && m.effectOf(c).IsRewrite()
+}
+
 // wasRefused reports whether a completed read, which has this effect, asked the store to write.
 func (m *untyped) wasRefused(read call, effect history.Effect) bool {
 	request := call{in: read.in}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -107,6 +108,12 @@ func (e *erased) survey(v *history.View) (constrained int, err error) {
 	v.OnDemand = e.model.keyed != nil
 	if e.model.readOnly != nil {
 		v.Read, v.Idle = make([]bool, v.N), make([]bool, v.N)
+		v.Rewrite = make([]bool, v.N)
+		defer func() {
+			if !slices.Contains(v.Rewrite, true) {
+				v.Rewrite = nil
+			}
+		}()
 	}
 	var values *valueColumns
 	if e.model.values != nil && e.model.texts.Piece == nil && len(v.KeyName) <= 1 {
@@ -152,6 +159,8 @@ func (e *erased) surveyRange(lo, hi int, values *valueColumns, get func(i int32)
 		case e.model.readOnly == nil || !e.model.readOnly(c):
 		case v.Info[i]:
 			v.Idle[i] = true
+		case e.model.isRewrite(c):
+			v.Rewrite[i] = true
 		default:
 			v.Read[i] = true
 		}

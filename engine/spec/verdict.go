@@ -53,6 +53,7 @@ type Verdict struct {
 	Oracles []string // in force
 	Parts   []Part   // by key in key order, or one Part for the whole
 	Split   bool     // parts are keys
+	OnlyKey *string  // if not nil, only this key was checked
 	Counts  Counts
 	Elapsed time.Duration
 	// Remarks are the warnings and notices. A pass that one of them has made Vacuous keeps its Parts.

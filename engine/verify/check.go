@@ -147,9 +147,11 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 			"and a session may go back to a lower position", f.Level), nil
 	}
 	levelOrder := f.LevelOrder
+	levelRelations := f.LevelRelations
 	if f.byPositions.replacesGuarantees() {
 		d = withoutGuarantees(d)
 		levelOrder = f.byPositions.ordersRead
+		levelRelations = []Relation{{Precedes: levelOrder, Group: sessionsOnKeys(s.View)}}
 	}
 	d, notes := f.withHints(leveldef.ForHistory(d, s.View), s)
 	if f.IgnoresNumbering {
@@ -162,6 +164,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
 	}
 	c := &checker{Definition: d, file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
+	c.relations = slices.Concat(relationsOf(extra, f.OracleRelations), relationsOf(levelOrder, levelRelations))
 	if levelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && levelOrder(a, b) || extra != nil && extra(a, b) }
 	}
@@ -230,12 +233,13 @@ func limitText(ns int64) string {
 // checker is one run of Check.
 type checker struct {
 	leveldef.Definition
-	file    *File
-	subject *spec.Subject
-	extra   func(a, b int32) bool
-	at      index
-	orders  [][]int32 // the witnesses of the parts
-	notes   []string
+	file      *File
+	subject   *spec.Subject
+	extra     func(a, b int32) bool
+	relations []Relation // what extra consists of; nil if that is not known
+	at        index
+	orders    [][]int32 // the witnesses of the parts
+	notes     []string
 }
 
 func (c *checker) parts() (Result, error) {
@@ -408,16 +412,15 @@ func (c *checker) order(p *FilePart, members []int32) (Result, error) {
 	if err != nil {
 		return refuse("%s: %v", proofOf(p.Key), err), nil
 	}
-	sampled, err := checkWitness(c.Definition, c.subject, c.extra, members, order)
+	err = checkWitness(c.Definition, c.subject, c.extra, c.relations, members, order)
 	if failed, ok := err.(*spec.StepError); ok {
 		return Result{}, failed
 	}
+	if err == errManyPairs {
+		return cannot("%s: %v", proofOf(p.Key), err), nil
+	}
 	if err != nil {
 		return refuse("%s: %v", proofOf(p.Key), err), nil
-	}
-	if sampled {
-		c.notes = append(c.notes, fmt.Sprintf(
-			"%s: the order of the oracles was checked on a sample of pairs", proofOf(p.Key)))
 	}
 	c.orders = append(c.orders, order)
 	return Result{}, nil

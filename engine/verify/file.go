@@ -45,6 +45,10 @@ type File struct {
 	// LevelOrder is the whole order of a level written in Go. It is checked like
 	// the order of an oracle.
 	LevelOrder func(a, b int32) bool `json:"-"`
+	// LevelRelations and OracleRelations may list what LevelOrder and the order of the oracles consist of. Otherwise those
+	// are asked about all pairs.
+	LevelRelations  []Relation `json:"-"`
+	OracleRelations []Relation `json:"-"`
 	// LevelOrderHasGuarantees says that LevelOrder has the pairs of the session guarantees that come with a bound on
 	// staleness. Exact positions may lift some of those.
 	LevelOrderHasGuarantees bool `json:"-"`

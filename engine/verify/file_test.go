@@ -130,13 +130,12 @@ func TestJoinOfManyOperations(t *testing.T) {
 	accepted, refused := 0, 0
 	defer verify.SetClosureLimit(0)()
 	each(t, 6000, func(c *histgen.Case, s *spec.Subject, level string) {
-		c.Edges = nil // sampled only
 		f := file(t, c, s, level, true)
 		if f.Verdict != "consistent" {
 			return
 		}
 		r := check(t, f, c, s)
-		whole, _, err := brute.Decide(s, level, nil)
+		whole, _, err := brute.Decide(s, level, c.Extra(s.View))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,31 +2,36 @@ package verify
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
-// closureLimit is the greatest number of operations for which every pair is checked against extra, and for which the
-// orders of the keys are joined pair by pair. It is a variable so that tests can treat small histories as large.
-var closureLimit = 3000
-
-// samples is how many pairs an operation is checked in under extra, where not
-// all pairs are.
-const samples = 16
-
-// inOrder checks that placed respects the level and extra. sampled says that extra was asked about only some pairs.
-func (p *piece) inOrder(placed []int32) (sampled bool, err error) {
+// inOrder checks that placed respects the level and the relations, which together are p.extra.
+func (p *piece) inOrder(placed []int32, relations []Relation) error {
 	if err := p.inLevelOrder(placed); err != nil || p.extra == nil {
-		return false, err
+		return err
 	}
-	if p.view.N > closureLimit {
-		return true, p.sample(placed)
+	for _, x := range placed {
+		if p.extra(x, x) {
+			return p.misplaced(x, x)
+		}
 	}
-	return false, p.pairs(placed, p.extra)
+	inSubject := algo.Map(placed, func(x int32) int32 { return p.part[x] })
+	inPiece := func(op int32) int32 { return int32(slices.Index(p.part, op)) }
+	for i := range relations {
+		pair, err := relations[i].findMisplaced(inSubject)
+		if err != nil {
+			return err
+		}
+		if pair != nil {
+			return p.misplaced(inPiece(pair[0]), inPiece(pair[1]))
+		}
+	}
+	return nil
 }
 
 // inLevelOrder checks that placed respects the level. It is as strict as a test of all pairs.
@@ -233,24 +238,4 @@ func forwards(v *history.View) bool {
 	byCall := slices.Clone(v.Positions())
 	leveldef.SortByCall(v, byCall)
 	return slices.IsSortedFunc(byCall, func(a, b int32) int { return int(min(max(v.Invoke[a]-v.Invoke[b], -1), 1)) })
-}
-
-// sample checks extra on adjacent pairs and on some earlier operations of each.
-func (p *piece) sample(placed []int32) error {
-	r := rand.New(rand.NewPCG(1, 2)) // the same pairs every time
-	for i, late := range placed {
-		if p.extra(late, late) {
-			return p.misplaced(late, late)
-		}
-		for n := 0; n < samples && i > 0; n++ {
-			j := i - 1
-			if n > 0 {
-				j = r.IntN(i)
-			}
-			if p.extra(late, placed[j]) {
-				return p.misplaced(late, placed[j])
-			}
-		}
-	}
-	return nil
 }

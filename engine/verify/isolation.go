@@ -199,7 +199,9 @@ func (c *checker) checkMixedCommitOrder(p *FilePart, order []int32, e *execution
 		if g.Transactional {
 			continue
 		}
-		if err := c.whyNotSerial(g.Ops, ofModel); err != nil {
+		if err := c.whyNotSerial(g.Ops, ofModel); err == errManyPairs {
+			return cannot("%s: %v", proofOf(p.Key), err)
+		} else if err != nil {
 			return refuse("%s: %v", proofOf(p.Key), err)
 		}
 	}

@@ -50,7 +50,7 @@ func (c *checker) withoutTransactions(p *FilePart, kind spec.Kind, l isolationLe
 // whyNotSerial checks a commit order against the model, as a serial order. A failure of the model says nothing about the
 // order, so it ends the whole verification, with a panic that File.Check turns into its error.
 func (c *checker) whyNotSerial(members, order []int32) error {
-	_, err := checkWitness(c.Definition, c.subject, c.extra, members, order)
+	err := checkWitness(c.Definition, c.subject, c.extra, c.relations, members, order)
 	if failed, ok := err.(*spec.StepError); ok {
 		panic(failed)
 	}

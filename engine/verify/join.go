@@ -1,12 +1,15 @@
 package verify
 
 import (
-	"math/rand/v2"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/internal/leveldef"
 )
+
+// closureLimit is the greatest number of operations for which the orders of the keys are joined pair by pair. It is a
+// variable so that tests can treat small histories as large.
+var closureLimit = 3000
 
 // join checks that the orders of the keys fit into one order of all keys,
 // which is what every level is about. A key's state does not depend on other
@@ -90,19 +93,18 @@ func (c *checker) joinIntervals() Result {
 	return c.joinExtra()
 }
 
-// joinExtra samples whether the oracles order operations of different keys.
+// joinExtra checks that the oracles order no operations of different keys.
 func (c *checker) joinExtra() Result {
 	v := c.subject.View
-	if c.extra == nil {
-		return Result{}
-	}
-	r := rand.New(rand.NewPCG(3, 4))
-	for range samples * v.N {
-		if a, b := int32(r.IntN(v.N)), int32(r.IntN(v.N)); v.Key[a] != v.Key[b] && c.extra(a, b) {
+	for _, r := range relationsOf(c.extra, c.relations) {
+		pair, err := r.findAcrossKeys(v.Positions(), v.Key)
+		if err != nil {
+			return cannot("%v", err)
+		}
+		if pair != nil {
 			return cannot("the oracles order %s before %s, of another key, and there are too many operations to join the orders of the keys",
-				name(c.subject, a), name(c.subject, b))
+				name(c.subject, pair[0]), name(c.subject, pair[1]))
 		}
 	}
-	c.notes = append(c.notes, "that the oracles order no operations of different keys was checked on a sample of pairs")
 	return Result{}
 }

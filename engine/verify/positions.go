@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
@@ -119,6 +120,15 @@ func (p *positioned) mustSee(a, b int32) bool {
 func (p *positioned) ordersRead(a, read int32) bool {
 	return p.mustSee(a, read) && !p.mayBeAheadOf(a, read) &&
 		(!p.isMixed[a] || !p.mayExcuse && p.foundOtherValues(a, read))
+}
+
+// sessionsOnKeys gives two operations the same number if they have the same session and key, as ordersRead requires.
+func sessionsOnKeys(v *history.View) []int32 {
+	numbers := map[[2]int32]int32{}
+	return algo.Map(v.Positions(), func(x int32) int32 {
+		number, _ := algo.Number(numbers, [2]int32{v.Process[x], v.Key[x]})
+		return number
+	})
 }
 
 // mayBeAheadOf reports whether a has no pair with a later read of its session because it isAhead.

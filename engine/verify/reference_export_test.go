@@ -17,7 +17,7 @@ func InOrderBothWays(d leveldef.Definition, s *spec.Subject, extra func(a, b int
 	if err != nil {
 		return err, err
 	}
-	_, got = p.inOrder(order)
+	got = p.inOrder(order, relationsOf(extra, nil))
 	for i, late := range order {
 		for _, early := range order[:i+1] {
 			if direct.Has(late, early) {

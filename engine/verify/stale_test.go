@@ -153,7 +153,7 @@ func compareWitness(t *testing.T, d leveldef.Definition, s *spec.Subject, order 
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := verify.CheckWitness(d, s, nil, nil, order); want != (err == nil) {
+	if err := verify.CheckWitness(d, s, nil, nil, nil, order); want != (err == nil) {
 		t.Fatalf("%s: order %v: %v; want %v", d.Name, order, err, want)
 	}
 	return want

@@ -120,7 +120,7 @@ func (w *sweep) allows(d leveldef.Definition, extra func(a, b int32) bool) (bool
 		order = append(order, w.part[t.op])
 	}
 	slices.Reverse(order)
-	if sampled, err := checkWitness(d, w.subject, extra, w.part, order); sampled || err != nil {
+	if checkWitness(d, w.subject, extra, nil, w.part, order) != nil {
 		return false, errNeedsCondition
 	}
 	return true, nil

@@ -460,7 +460,7 @@ func TestAWitnessTakesFewQuestionsAboutEachOperation(t *testing.T) {
 		questions++
 		return spec.Entitlement{}
 	})
-	if _, err := verify.CheckWitness(d, s, nil, nil, order); err != nil || questions > 100*n {
+	if err := verify.CheckWitness(d, s, nil, nil, nil, order); err != nil || questions > 100*n {
 		t.Errorf("%v after %d questions", err, questions)
 	}
 }

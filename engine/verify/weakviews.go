@@ -52,7 +52,7 @@ func (c *weak) pramViews() error {
 			return fmt.Errorf("missing order for process %s", name)
 		}
 		if ok {
-			if _, err := checkWitness(sequential, c.subject, nil, part, order); err != nil {
+			if err := checkWitness(sequential, c.subject, nil, nil, part, order); err != nil {
 				return fmt.Errorf("the order of process %s: %w", name, err)
 			}
 		}

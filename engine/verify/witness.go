@@ -30,48 +30,50 @@ import (
 // at the version that it saw (spec.Verdict.ReadsByHints).
 //
 // The error says which operation fails and why. The level's own relation is checked exactly, in O(n log n). Of extra,
-// every pair is checked for parts of up to 3000 operations, and above that the adjacent pairs and a fixed sample.
+// every pair is checked, and it is an error if those are too many.
 func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, order []int32) error {
 	d, err := leveldef.Define(level)
 	if err != nil {
 		return err
 	}
-	_, err = checkWitness(d, s, extra, part, order)
+	err = checkWitness(d, s, extra, nil, part, order)
 	// With hints, a level that lets reads see old versions has a second form of witness.
 	if hinted := leveldef.WithHints(d); err != nil && extra != nil && hinted.HasConditions() {
-		if _, other := checkWitness(hinted, s, extra, part, order); other == nil {
+		if checkWitness(hinted, s, extra, nil, part, order) == nil {
 			return nil
 		}
 	}
 	return err
 }
 
-// checkWitness is Witness; sampled reports that extra was only sampled.
-func checkWitness(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, part, order []int32) (sampled bool, err error) {
+// checkWitness is Witness. relations may list what extra consists of, which makes it quicker to test.
+func checkWitness(
+	d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, relations []Relation, part, order []int32,
+) (err error) {
 	defer func() { err = caught(recover(), err) }()
 	if part == nil {
 		part = s.View.Positions()
 	}
 	p := newPiece(d, s, extra, part)
 	if err := leveldef.Usable(d, p.view); err != nil {
-		return false, err
+		return err
 	}
 	placed, err := p.members(order)
 	if err != nil {
-		return false, err
+		return err
 	}
-	if sampled, err = p.inOrder(placed); err != nil {
-		return sampled, err
+	if err := p.inOrder(placed, relationsOf(extra, relations)); err != nil {
+		return err
 	}
 	if err := p.replay(placed); err != nil {
-		return sampled, err
+		return err
 	}
 	if !p.Admits(p.view, placed) {
-		return sampled, errors.New("the order does not fit the hints: a write repeats a number although it changes " +
+		return errors.New("the order does not fit the hints: a write repeats a number although it changes " +
 			"something, numbers go back without a delete, the log has no room for a pending write, " +
 			"two reads of one position differ, or a read saw too old a version")
 	}
-	return sampled, nil
+	return nil
 }
 
 // caught turns the panic of a model's step into an error.

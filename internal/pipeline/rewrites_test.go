@@ -149,3 +149,32 @@ func wantFromEveryChecker(t *testing.T, o pinyon.Options, path string, want piny
 		}
 	}
 }
+
+// Each operation finds 0 and stores 0, long after that value was overwritten. Only a read may be so late.
+func TestARewriteCannotBeStale(t *testing.T) {
+	effort.Slow(t)
+	for _, late := range []string{"cas a [0,0] true", "swap a 0 0"} {
+		text := callHistory("0 put a 0 - -; 0 put a 1 - -; 1 " + late + " -; 2 get a - 1 -")
+		asRead := strings.Replace(text, `"f":"`+strings.Fields(late)[0]+`","key":"a","in":`+strings.Fields(late)[2]+
+			`,"out":`+strings.Fields(late)[3], `"f":"get","key":"a","out":0`, 1)
+		for _, model := range []string{"kv", "b=counter,*=kv"} {
+			for _, level := range []string{"max-staleness:1ms", "max-staleness:1", "bounded-staleness:k=2", "ordered-sequential"} {
+				o := pinyon.Options{Model: model, Level: level}
+				wantFromEveryChecker(t, o, writeTemp(t, "h.jsonl", text), pinyon.Violation, true)
+				wantFromEveryChecker(t, o, writeTemp(t, "h.jsonl", asRead), pinyon.Consistent, true)
+			}
+		}
+	}
+}
+
+// The compare-and-set and the last put were flushed together. As a read, the first would have to see the second.
+func TestARewriteIsAWriteToEveryOracle(t *testing.T) {
+	text := callHistory(`0 put a 0 - "seq":1; 1 cas a [0,0] true "seq":3; &2 put a 2 - "seq":3; 0 get a - 2 "seq":3`)
+	for _, o := range []pinyon.Options{
+		seqFile(t, `hard: ['a.kind == "write" && b.kind == "read" && a.seq <= b.seq']`),
+		withSeqOracle(false, func(a, b seqOperation) bool { return !a.ReadOnly && b.ReadOnly && a.Hints.Seq <= b.Hints.Seq }),
+	} {
+		o.Model = "kv"
+		wantWarning(t, checkText(t, o, text), pinyon.Consistent, "")
+	}
+}

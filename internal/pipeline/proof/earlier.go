@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/interpret"
@@ -96,8 +97,36 @@ func (v *verifier) withHintsAsChecked(s *spec.Subject) *spec.Subject {
 	return s
 }
 
+// withRewritesAsChecked returns s with the reads that the check had. An earlier release took a rewrite for a write only
+// if it had the hint by which an oracle numbers the writes. The digest shows whether that was so, and which hint it was.
+func (v *verifier) withRewritesAsChecked(s *spec.Subject) *spec.Subject {
+	v.hasEarlierRewrites = false
+	if s.View.Rewrite == nil || v.proof.Digest == verify.Digest(s) {
+		return s
+	}
+	numberings := []*history.Column{nil}
+	for _, oracle := range v.options.Definitions.Oracles {
+		for _, name := range oracle.Hints {
+			numberings = append(numberings, s.View.Hints[name])
+		}
+	}
+	for _, numbering := range numberings {
+		numbered := order.Oracle{Rewrites: func(view *history.View) []int32 {
+			return algo.Filter(view.Positions(), func(op int32) bool { return s.View.Rewrite[op] && numbering.Has(op) })
+		}}
+		earlier := *s
+		earlier.View = order.WithNumberedRewrites(s.View.WithRewritesAsReads(), []order.Oracle{numbered})
+		if v.proof.Digest == verify.Digest(&earlier) {
+			v.hasEarlierRewrites = true
+			return &earlier
+		}
+	}
+	return s
+}
+
 // hasDigestOf reports whether the proof was made for s, whether or not the check counted its rewrites as writes.
 func (v *verifier) hasDigestOf(s *spec.Subject) bool {
+	s = v.withRewritesAsChecked(s)
 	if v.proof.Digest == verify.Digest(s) {
 		return true
 	}

@@ -80,6 +80,9 @@ type verifier struct {
 	// hints mean; see checkWithEarlierHints.
 	ignoresHintsOfRefusals, usesEarlierHints bool
 	hasCheckedAgain                          bool // see repeatCheck
+	skipsPairs                               bool // see order.Rules.SkipsPairs
+	// hasEarlierRewrites says that the proof takes some rewrites for reads; see withRewritesAsChecked.
+	hasEarlierRewrites bool
 }
 
 // load reads the proof and the history. As in a check, the budget begins afterwards.
@@ -124,6 +127,10 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err == nil && r.Answer == verify.Accepted && p.Verdict == spec.Consistent.String() && !v.hasCheckedAgain &&
 		v.skipsHints() && !v.showsAllHints(ctx, path) {
 		r.Unshown = "all that the hints say"
+	}
+	if err == nil && r.Answer == verify.Accepted && v.hasEarlierRewrites && !v.hasCheckedAgain {
+		r.Notes = append(r.Notes, "the proof is from a release that took a write which kept the value for a read")
+		return v.repeatCheck(ctx, r, "those writes")
 	}
 	if err != nil || r.Unshown == "" {
 		return r, err
@@ -184,7 +191,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	if err != nil {
 		return r, err
 	}
-	s = v.withHintsAsChecked(s)
+	s = v.withHintsAsChecked(v.withRewritesAsChecked(s))
 	// Learns says that the initial state is unknown. If the level needs a known one, the check has tried the
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
@@ -243,6 +250,11 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 				return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
 			}
 		}
+	}
+	if v.skipsPairs && p.Verdict != spec.Violation.String() {
+		const reason = "the Go function of an oracle or of the level was not asked about all pairs of operations; " +
+			"pinyon check says why"
+		return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
 	}
 	r, err = p.Check(s, hinted)
 	if p.LevelOrder != nil && level.Validity.OldStates && hinted != nil {
@@ -397,8 +409,11 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	for i := range rules.Logs {
 		v.proof.Logs = append(v.proof.Logs, positionsIn(&rules.Logs[i]))
 	}
+	v.skipsPairs = v.skipsPairs || rules.SkipsPairs
+	v.proof.OracleRelations = nil
 	precedes := precedesIn(rules)
 	if !v.ignoresHintsOfRefusals || s.View.Read == nil {
+		v.proof.OracleRelations = relationsIn(rules)
 		return precedes, nil
 	}
 	view := s.View
@@ -462,6 +477,8 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	v.proof.Entitled = level.Entitled()
 	if v.proof.Entitled == nil {
 		v.proof.LevelOrder = precedesIn(rules)
+		v.proof.LevelRelations = relationsIn(rules)
+		v.skipsPairs = v.skipsPairs || rules.SkipsPairs
 		v.proof.LevelOrderHasGuarantees = slices.ContainsFunc(rules.Hard, isSessionGuarantee)
 	}
 	over := level.Validity.Over
@@ -518,13 +535,6 @@ func (v *verifier) ruleLackedFor(ctx context.Context, level consistency.Level, s
 func isSessionGuarantee(s order.Source) bool {
 	clock, isClock := s.Relation.(*order.Clock)
 	return isClock && leveldef.Guarantees[clock.Name] != 0
-}
-
-// precedesIn returns a function that tells whether the rules require operation a to precede b.
-func precedesIn(rules *order.Rules) func(a, b int32) bool {
-	return func(a, b int32) bool {
-		return slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
-	}
 }
 
 // differences lists, as notes for the user, where the proof's definitions and rules are not those that the

@@ -9,7 +9,7 @@ import (
 	"pinyon"
 )
 
-// A swap that finds its own value counts as a read, but no sentence may deny that it wrote that value.
+// A swap that finds its own value changes nothing, but no sentence may deny that it wrote that value.
 func TestValueOfASwapIsNotCalledUnwritten(t *testing.T) {
 	const besideRefusal = `{"pinyon":"history","version":1,"model":"kv","initial_unknown":true,"answers":"*:*=value"}
 {"process":2,"f":"swap","key":"x","in":2,"out":2,"invoke":1,"return":10,"outcome":"ok"}

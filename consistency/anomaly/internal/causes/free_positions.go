@@ -43,7 +43,7 @@ func (d *diagnosis) sayFreePositions() string {
 		text := fmt.Sprintf("No completed write has %s %s",
 			wording.Clip(hint, wording.MaxQuoted), phrase.And(gaps[max(0, len(gaps)-mostGaps):]))
 		candidates := algo.Filter(e.Pool, func(x int32) bool {
-			return e.IsUpdate(x) && e.View.Call[x] <= e.View.Ret[after] && e.View.Ret[x] >= e.View.Call[before]
+			return e.IsOrderedAsWrite(x) && e.View.Call[x] <= e.View.Ret[after] && e.View.Ret[x] >= e.View.Call[before]
 		})
 		if len(candidates) == 0 {
 			return text + "."
@@ -116,7 +116,7 @@ func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []plac
 	if hint == "" {
 		return nil, ""
 	}
-	if !e.IsUpdate(x) {
+	if !e.IsOrderedAsWrite(x) {
 		writes = append(writes, placedOp{op: x, position: end + 1})
 	}
 	algo.SortStableFunc(writes, func(a, b placedOp) int { return cmp.Compare(a.position, b.position) })

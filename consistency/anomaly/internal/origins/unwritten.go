@@ -239,7 +239,7 @@ func nearMiss(read history.Value) func(written history.Value) string {
 	}
 }
 
-// SwappedForItself reports whether a swap on the key of x both found and wrote the value. It counts as a read.
+// SwappedForItself reports whether a swap on the key of x both found and wrote the value. It is no update.
 func SwappedForItself(e *cores.Explorer, x int32, value history.Value) bool {
 	return e.HasValues() && slices.ContainsFunc(e.View.Positions(), func(y int32) bool {
 		// Is takes reflection, so it comes last.

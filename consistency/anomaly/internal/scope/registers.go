@@ -37,6 +37,14 @@ func NewRegisters(m spec.Machine, v *history.View) *Registers {
 	r := &Registers{Tokens: can.Tokens, avoider: can.Avoider, Appends: can.Appends, Machine: m, Needs: map[int32][]int32{}}
 	r.texts = map[int32]string{}
 	r.Found, r.Written = spec.TokenColumns(can.Tokens, v)
+	if v.Rewrite != nil { // a rewrite is no update
+		r.Written = slices.Clone(r.Written)
+		for x, isRewrite := range v.Rewrite {
+			if isRewrite {
+				r.Written[x] = -1
+			}
+		}
+	}
 	return r
 }
 

@@ -127,11 +127,14 @@ func (sc *Scope) Reason(a, b int32) *order.Source {
 // Precedes reports whether a reason that binds at this level puts a directly before b.
 func (sc *Scope) Precedes(a, b int32) bool {
 	why := sc.Reason(a, b)
-	return why != nil && (!sc.arbitrated || !why.Hint || sc.IsUpdate(a) && sc.IsUpdate(b))
+	return why != nil && (!sc.arbitrated || !why.Hint || sc.IsOrderedAsWrite(a) && sc.IsOrderedAsWrite(b))
 }
 
-// IsUpdate reports whether x may change the state.
-func (sc *Scope) IsUpdate(x int32) bool {
+// IsUpdate reports whether x may change the state. A rewrite cannot, so it is never where a value came from.
+func (sc *Scope) IsUpdate(x int32) bool { return sc.IsOrderedAsWrite(x) && !sc.View.IsRewrite(x) }
+
+// IsOrderedAsWrite reports whether levels and oracles take x for a write.
+func (sc *Scope) IsOrderedAsWrite(x int32) bool {
 	return sc.View.Read == nil || !sc.View.Read[x] && (sc.View.Idle == nil || !sc.View.Idle[x])
 }
 

@@ -84,7 +84,7 @@ func upToFirstFailure(e *cores.Explorer, reads []int32, suspect int32) []int32 {
 	fails := func(length int) bool {
 		return e.CheckAt(e.Case.Level, cores.Core{Ops: withWrites(e, reads[:length]...)}).Kind == spec.Violation
 	}
-	if e.IsUpdate(suspect) && len(reads) > 0 && fails(1) { // most likely, the writes fail by themselves
+	if e.IsOrderedAsWrite(suspect) && len(reads) > 0 && fails(1) { // most likely, the writes fail by themselves
 		return reads[:1]
 	}
 	passing := 0
