@@ -51,34 +51,6 @@ func (q *Question) unusedHints() (list []Reservation) {
 	return append(list, q.readHintsLeftOut()...)
 }
 
-// aboutLostHints returns a reservation if operations of some name have hints, but most of them do not. A few without
-// hints are common, and so is a store that gives none for a refusal or an absent key.
-func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
-	v := u.view
-	columns := algo.Map(u.Hints, func(name string) *history.Column { return v.Hints[name] })
-	with := make([]int, len(v.FName))
-	without := make([]int, len(v.FName))
-	for _, op := range ops {
-		if v.Info[op] || len(columns) == 0 {
-			continue
-		}
-		if slices.ContainsFunc(columns, func(c *history.Column) bool { return c.Has(op) }) {
-			with[v.F[op]]++
-		} else if e := v.Effect(op); !e.Refused && e.Finds != history.Null && e.Removal != history.Removes {
-			without[v.F[op]]++
-		}
-	}
-	const few = 10
-	for f, name := range v.FName {
-		if with[f] > 0 && without[f] > max(with[f], few) {
-			why := fmt.Sprintf("%d calls of %s completed without its hints, and only %d with them",
-				without[f], phrase.Printable(name), with[f])
-			return []Reservation{u.reservation(remark.HintsSparse, "oracle %s orders only a part of the history", why)}
-		}
-	}
-	return nil
-}
-
 func (u oracleUse) aboutGap(gap order.Gap) Reservation {
 	kind := "write"
 	if gap.Reads {

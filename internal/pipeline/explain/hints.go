@@ -147,19 +147,18 @@ func repeatsValues(v *history.View) bool {
 	return false
 }
 
-// countAmbiguousReads counts the completed reads whose value several writes may have left, and on
-// which none of the oracles finds a hint.
+// countAmbiguousReads counts the completed reads whose value several writes may have left, and of
+// which none of the oracles can tell whether they were stale.
 func countAmbiguousReads(ctx context.Context, s *spec.Subject, oracles []order.Oracle) (count int) {
 	v := s.View
 	unhinted := slices.Clone(v.Read)
 	for _, oracle := range oracles {
 		rules := order.NewRules(v)
-		if oracle.Apply(rules) != nil { // the check has applied it without error
+		if unhinted == nil || oracle.Apply(rules) != nil { // the check has applied it without error
 			continue
 		}
-		// placed says that the oracle found a hint on the operation that it can use.
-		for op, placed := range hints.Placed(v, oracle, rules) {
-			if placed && unhinted != nil {
+		for op, placed := range hints.PlacedReads(v, oracle, rules) {
+			if placed {
 				unhinted[op] = false
 			}
 		}

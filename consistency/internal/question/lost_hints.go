@@ -1,0 +1,109 @@
+package question
+
+// This file finds a part of a history that has lost the hints which the rest has, such as the calls at one node.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+)
+
+// fewUnhinted is how many calls of one part may lack their hints in any case. A few without hints are common.
+const fewUnhinted = 10
+
+// A partition divides the operations into parts, each of which should have hints.
+type partition struct {
+	parts  int
+	partOf func(op int32) int
+	// describe follows "calls" in a message, to say that they are those of the part of op.
+	describe func(op int32) string
+	// needsOneHint says that a part without any hint is reported, however small it is.
+	needsOneHint bool
+}
+
+func partitionsOf(v *history.View) []partition {
+	by := func(words string, codes []int32, names []string) partition {
+		return partition{
+			parts:    len(names),
+			partOf:   func(op int32) int { return int(codes[op]) },
+			describe: func(op int32) string { return words + phrase.Printable(names[codes[op]]) },
+		}
+	}
+	byName := by("of ", v.F, v.FName)
+	byNode := by("at node ", v.Node, v.NodeName)
+	byNode.needsOneHint = true
+	byBoth := partition{
+		parts:    byName.parts * byNode.parts,
+		partOf:   func(op int32) int { return byName.partOf(op)*byNode.parts + byNode.partOf(op) },
+		describe: func(op int32) string { return byName.describe(op) + " " + byNode.describe(op) },
+	}
+	all := []partition{byName, byNode, byBoth, by("of process ", v.Process, v.ProcessName), by("on key ", v.Key, v.KeyName)}
+	if byBoth.parts > max(v.N, 1<<10) { // its parts would be too small to have more than a few calls
+		all = slices.Delete(all, 2, 3)
+	}
+	return all
+}
+
+// aboutLostHints returns a reservation if most calls in some part of ops lack the hints that other calls with their
+// names have. It does not count a refusal or an absent key, for which a store may give none.
+func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
+	v := u.view
+	columns := algo.Map(u.Hints, func(name string) *history.Column { return v.Hints[name] })
+	hasHint := func(op int32) bool {
+		return slices.ContainsFunc(columns, func(c *history.Column) bool { return c.Has(op) })
+	}
+	isHintedName := make([]bool, len(v.FName))
+	var unhinted []int32
+	for _, op := range ops {
+		if v.Info[op] || len(columns) == 0 {
+			continue
+		}
+		if hasHint(op) {
+			isHintedName[v.F[op]] = true
+		} else if e := v.Effect(op); !e.Refused && e.Finds != history.Null && e.Removal != history.Removes {
+			unhinted = append(unhinted, op)
+		}
+	}
+	unhinted = slices.DeleteFunc(unhinted, func(op int32) bool { return !isHintedName[v.F[op]] })
+	if len(unhinted) == 0 {
+		return nil
+	}
+	hinted := algo.Filter(ops, func(op int32) bool { return !v.Info[op] && hasHint(op) })
+	for _, p := range partitionsOf(v) {
+		if why := p.describeLoss(hinted, unhinted); why != "" {
+			return []Reservation{u.reservation(remark.HintsSparse, "oracle %s orders only a part of the history", why)}
+		}
+	}
+	return nil
+}
+
+// describeLoss says which part has too many of the unhinted operations, or returns "".
+func (p partition) describeLoss(hinted, unhinted []int32) string {
+	count := func(ops []int32) []int {
+		counts := make([]int, p.parts)
+		for _, op := range ops {
+			counts[p.partOf(op)]++
+		}
+		return counts
+	}
+	hintedIn := count(hinted)
+	unhintedIn := count(unhinted)
+	for _, op := range unhinted {
+		with := hintedIn[p.partOf(op)]
+		without := unhintedIn[p.partOf(op)]
+		if without <= max(with, fewUnhinted) && (with > 0 || !p.needsOneHint) {
+			continue
+		}
+		others := "none"
+		if with > 0 {
+			others = fmt.Sprint("only ", with)
+		}
+		return fmt.Sprintf("%s %s completed without its hints, and %s with them",
+			phrase.Count(without, "call"), p.describe(op), others)
+	}
+	return ""
+}
