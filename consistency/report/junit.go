@@ -83,7 +83,7 @@ func suiteOf(in *Input) junitSuite {
 			s.add(caseOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
-	whole := junitCase{Class: in.Path, Name: claimOf(v).String(), Warnings: strings.Join(in.WarningLines(), "\n")}
+	whole := junitCase{Class: in.Path, Name: claimOf(v).String() + scopeOf(v), Warnings: strings.Join(in.WarningLines(), "\n")}
 	switch summary := Summary(v); v.Kind {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}

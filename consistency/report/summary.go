@@ -73,7 +73,39 @@ func summary(v *spec.Verdict) string {
 	case n > 1:
 		return s + ": " + c.holdsText(n)
 	}
-	return s + ": " + c.holdsText(0)
+	return s + ": " + c.holdsText(0) + scopeOf(v)
+}
+
+// scopeOf returns the words that limit a claim to the one key that was checked, or "" if all keys were.
+func scopeOf(v *spec.Verdict) string {
+	if v.OnlyKey == nil {
+		return ""
+	}
+	return ", for key " + Clipped(history.Readable(*v.OnlyKey)) + " alone"
+}
+
+// CheckedCounts returns the operations that the verdict is about, by outcome. Those are all, unless only one key was
+// checked.
+func (in *Input) CheckedCounts() spec.Counts {
+	v := in.Verdict
+	if v.OnlyKey == nil || len(v.Parts) != 1 {
+		return v.Counts
+	}
+	c := spec.Counts{OK: v.Parts[0].Ops, Keys: 1}
+	if in.Raw == nil || in.Stream != nil { // the other outcomes are not known by key
+		return c
+	}
+	for i := range in.Raw.Len() {
+		switch outcome := in.Raw.Outcome(i); {
+		case outcome == history.OK || in.Raw.Op(i).Key != *v.OnlyKey:
+		case outcome == history.Fail:
+			c.Fail++
+		case c.OK > 0:
+			c.Info++
+			c.OK--
+		}
+	}
+	return c
 }
 
 // Line is the verdict on one history in one line, its path first.
@@ -88,10 +120,13 @@ func Line(in *Input, o Options) string {
 	if in.Verdict == nil {
 		return path + "no verdict"
 	}
-	c := in.Verdict.Counts
+	c := in.CheckedCounts()
 	facts := []string{counted(c.OK+c.Fail+c.Info, "operation", "operations")}
 	if s := in.levelSynonym(); s != "" && in.Verdict.Kind == spec.Consistent {
 		facts = slices.Insert(facts, 0, s+", so every isolation level holds")
+	}
+	if c.Fail > 0 {
+		facts = append(facts, number(c.Fail)+" failed")
 	}
 	if c.Info > 0 {
 		facts = append(facts, number(c.Info)+" pending")

@@ -20,6 +20,7 @@ func (q *Question) newVerdict() *spec.Verdict {
 		Model:          s.Model,
 		Level:          strings.Join(append(oracleNames(q), q.Level.Name), "-"),
 		Oracles:        oracleNames(q),
+		OnlyKey:        q.OnlyKey,
 		ExactPositions: q.placed != nil,
 		ReadsByHints:   q.HasWindow(),
 		Counts: spec.Counts{

@@ -227,7 +227,7 @@ func named(facts ...Fact) string {
 }
 
 func (r *run) counts() string {
-	c := r.in.Verdict.Counts
+	c := r.in.CheckedCounts()
 	return fmt.Sprintf("%s ok, %s failed, %s pending", phrase.Number(c.OK), phrase.Number(c.Fail), phrase.Number(c.Info))
 }
 

@@ -34,7 +34,8 @@ func (x *Index) Add(in *report.Input, file string) {
 		verdict, summary := in.Outcome()
 		e.Kind = verdict.Kind().String()
 		e.Text = strings.TrimPrefix(summary, e.Kind+": ")
-		e.Ops = v.Counts.OK + v.Counts.Fail + v.Counts.Info
+		counts := in.CheckedCounts()
+		e.Ops = counts.OK + counts.Fail + counts.Info
 		e.Bad = algo.Count(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation })
 	}
 	if p := in.FirstViolation(); p != nil {

@@ -40,6 +40,9 @@ func (c *Check) Analyse(a models.Analysis) error {
 	rep.Level = "none"
 	rep.Verdict = consistency.AnalysisVerdict(s)
 	rep.Verdict.Counts = result.Counts
+	if o.Key != nil && len(result.Parts) == 1 {
+		rep.Verdict.OnlyKey = &result.Parts[0].Key
+	}
 	rep.Budget.Spent = time.Since(o.Started)
 	// This analysis takes a read of nil for the empty set, unless somebody chose otherwise. Report the rule that
 	// it really used.
