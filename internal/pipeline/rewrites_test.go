@@ -164,6 +164,9 @@ func TestARewriteCannotBeStale(t *testing.T) {
 				wantFromEveryChecker(t, o, writeTemp(t, "h.jsonl", asRead), pinyon.Consistent, true)
 			}
 		}
+		if got := checkText(t, pinyon.Options{Model: "kv", Level: "max-staleness:1ms"}, text).String(); !strings.Contains(got, "is a write, although") {
+			t.Errorf("the explanation does not say why the bound is no excuse: %s", got)
+		}
 	}
 }
 

@@ -168,7 +168,7 @@ func (opts *Options) Expectation(code int) report.Expectation {
 
 // PrintText prints the result of one history as text. several says that the command checks more than one. In that
 // case, unless a flag asks for more, standard output gets one line for a history that does not have the expected
-// verdict, and nothing for any other. Notices are then only counted, on standard error.
+// verdict or that coversLittle, and nothing for any other. Notices are then only counted, on standard error.
 func PrintText(console *cli.Console, opts *Options, result *report.Input, several bool) (err error) {
 	style := cli.TextOptions(opts.Color, console.Stdout)
 	style.Verbose = opts.Verbose
@@ -192,10 +192,16 @@ func PrintText(console *cli.Console, opts *Options, result *report.Input, severa
 	if n := len(result.NoticeTexts()); n > 0 && !opts.Quiet {
 		console.Say("%s: %s (-v shows more)", result.Path, phrase.Count(n, "notice"))
 	}
-	if opts.ExitCode(result) != cli.ExitConsistent {
+	if opts.ExitCode(result) != cli.ExitConsistent || !opts.Quiet && coversLittle(result) {
 		_, err = fmt.Fprintln(console.Stdout, report.Line(result, style))
 	}
 	return cli.Unwritten(err)
+}
+
+// coversLittle reports whether a mere count of passes would overstate this one: it is about one key, or most calls failed.
+func coversLittle(result *report.Input) bool {
+	v := result.Verdict
+	return v != nil && (v.OnlyKey != nil || v.Counts.Fail > v.Counts.OK)
 }
 
 // File checks one history, and writes its proof and counterexample if opts asks for them. If there is no

@@ -198,6 +198,9 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	s.Links = append(s.Links,
 		story.Closing(x, u, "but "+wording.FromName+" saw the older value, so it must come before "+wording.ToName))
 	staleness.NameOldRead(s, after)
+	if e.View.IsRewrite(x) && !e.Case.ForbidsStaleReads() {
+		s.Context = append(s.Context, s.Ref(x)+" is a write, although it kept the value, and so may not lag as a read may.")
+	}
 	origins.MentionFailed(s, u)
 	losses.SayWhetherLost(s, u) // before the conclusion, which must tell its operations from one that this adds
 	writers := algo.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })
