@@ -138,7 +138,7 @@ var (
 	HintUnreadable = question("hint-unreadable", AnyVerdict, AnyWindow,
 		"An oracle cannot read some values of a hint.")
 	HintsSparse = unchecked("hints-sparse", Passes, AnyWindow,
-		"Most calls of some operation lack the hints that its other calls have.")
+		"A node gave no hints, or most calls of one operation, node, process or key lack the hints that others have.")
 	HintsStartLate = unchecked("hints-start-late", Passes, WholeHistory,
 		"Only a part of a followed history has hints, and reads in the rest match several writes.")
 	NeedsDiscarded = unchecked("needs-discarded", Passes, WholeHistory,

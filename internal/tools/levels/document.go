@@ -25,8 +25,8 @@ The definitions use these terms:
 
 - A *process* is a client that makes one call at a time. Its operations form a *session*.
 - A *read* is an operation that cannot have changed the state, given its input and output. Examples are a get, a
-  compare-and-set that returned false or replaced a value with itself, and a dequeue that found nothing.
-- Every other operation is a *write*, even if it stores the value that was already there.
+  compare-and-set that returned false, and a dequeue that found nothing.
+- Every other operation is a *write*, even if it stores the value that was already there. If its result shows that, as when a compare-and-set replaced a value with itself, no read is stale for missing it.
 - A *pending* operation has an unknown outcome, as after a timeout. Unless it can only read, it counts as a write,
   and may take effect at any later time or never. No other operation has to come after it.
 

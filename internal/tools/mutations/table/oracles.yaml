@@ -67,13 +67,6 @@
   new: ''
   test: TestEPaxosOrdersEqualTheReference
 
-- rule: A write that keeps its value needs a number.
-  file: design.go
-  old: 'o.Rewrites = d.numberedRewrites'
-  new: ''
-  test: TestAWriteThatKeepsItsValueOccupiesItsNumber
-  package: internal/pipeline
-
 - rule: A position in the log of a store never restarts.
   file: design.go
   old: 'idleNew, neverRestarts: true}'

@@ -64,15 +64,15 @@
   new: 'if false {'
   test: TestTimesSaturate
 
-- rule: A sample tests transitivity.
-  file: comparison.go
-  old: '!cover.agreesWithSample(random) ||'
-  new: 'random == nil ||'
-  test: TestComparisonEqualsAllPairs
+- rule: A function that is not stated to be transitive is asked about all pairs.
+  file: comparison_pairs.go
+  old: 'return c.isRepeated || c.agreesOnAllPairs()'
+  new: 'return c.agreesWithSample()'
+  test: TestComparisonKeepsASingleException
 
 - rule: The answers for a pair must be opposite.
   file: comparison.go
-  old: ' && reverse == answer.reversed()'
+  old: ' && reverse == o.reversed()'
   new: ''
   test: TestComparisonRefusesAFaultyFunction
 
@@ -575,3 +575,15 @@
   new: 'if false {'
   test: TestDeadlinesEqualDefinitionByLines
   package: consistency
+
+- rule: A test of all pairs is repeated for other inputs.
+  file: comparison_pairs.go
+  old: ' && reflect.DeepEqual(earlier.inputs, d.Inputs)'
+  new: ''
+  test: TestComparisonRepeatsOnlyTheTestOfOtherInputs
+
+- rule: A test of all pairs that was cut short is an omission.
+  file: comparison_pairs.go
+  old: 'c.testsAll = false'
+  new: ''
+  test: TestComparisonThatRunsOutOfTimeSaysSo

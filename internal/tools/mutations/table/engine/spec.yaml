@@ -285,3 +285,10 @@
   old: '!bytes.Equal(lent.content, govalue.Content(lent.value))'
   new: '!bytes.Equal(lent.content, lent.content)'
   test: TestAChangeBehindAPointerIsAnError
+
+- rule: A write that keeps its value is no read.
+  file: operations.go
+  old: 'case e.model.isRewrite(c):'
+  new: 'case false:'
+  test: TestAWriteThatKeepsItsValueOccupiesItsNumber
+  package: internal/pipeline

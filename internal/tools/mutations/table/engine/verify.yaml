@@ -167,10 +167,10 @@
   test: TestCompatProofs
   package: cmd
 
-- rule: A short witness obeys the oracles in every pair.
+- rule: A witness obeys the oracles in every pair.
   file: inorder.go
-  old: 'return false, p.pairs(placed, p.extra)'
-  new: 'return false, nil'
+  old: 'if pair != nil {'
+  new: 'if false && pair != nil {'
   test: TestOrderAgreesWithAllPairs
 
 - rule: Large histories keep their sessions.
@@ -797,3 +797,9 @@
   new: 'case false:'
   test: TestIdleTransactionThatSawAPendingWrite
   package: internal/pipeline/positions
+
+- rule: A sort order is tested against the greatest earlier number.
+  file: relations.go
+  old: 'if greatest < 0 || r.In[op] > r.In[greatest] {'
+  new: 'if true {'
+  test: TestTheFormsOfARelationEqualAllPairs

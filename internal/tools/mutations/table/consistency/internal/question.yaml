@@ -450,3 +450,10 @@
   new: '{'
   test: TestKeysPassAtOnceOnlyByAnOrderThatHolds
   package: consistency/internal/strategy
+
+- rule: A node without any hints is no pass.
+  file: lost_hints.go
+  old: 'byNode.needsOneHint = true'
+  new: ''
+  test: TestAPartWithoutHintsIsNoPass
+  package: internal/pipeline

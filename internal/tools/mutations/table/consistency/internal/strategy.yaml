@@ -149,3 +149,10 @@
   new: 'true'
   test: TestOneKeyRefutesAHistoryInOneOrder
   package: internal/pipeline/positions
+
+- rule: A custom validity must accept the order that fits the hints.
+  file: read_hints.go
+  old: 'if err != nil || confirmed.Kind != spec.Consistent {'
+  new: 'if err != nil || confirmed == nil {'
+  test: TestValidityFunctionIsAskedAtTheHintedVersion
+  package: .

@@ -11,3 +11,10 @@
   new: 'false'
   test: TestRequestCountersFailNoLinearizableHistory
   package: internal/pipeline
+
+- rule: A lower bound places only a read that it proves fresh.
+  file: placed_reads.go
+  old: 'hasUpperBound[v.F[read]] || bounds.provesFresh(read)'
+  new: 'hasUpperBound[v.F[read]] || true'
+  test: TestALowerBoundPlacesNoStaleRead
+  package: internal/pipeline

@@ -36,3 +36,10 @@
   new: 'false:'
   test: TestNoProofHidesAStaleReadOfAServiceAtACopiedLevel
   package: internal/pipeline/positions
+
+- rule: No proof of a pass is accepted if a function was not asked about all pairs.
+  file: verify.go
+  old: 'if v.skipsPairs && '
+  new: 'if false && '
+  test: TestFunctionWithTooManyPairsMustBeStatedTransitive
+  package: internal/pipeline
