@@ -75,7 +75,7 @@ func TestReportsHaveNoControlCharacters(t *testing.T) {
 {"process":` + odd + `,"f":"get","key":` + odd + `,"out":2,"invoke":20,"return":30,"outcome":"ok"}
 `
 	execute([]string{"check", "-", "--html", "report.html", "--junit", "junit.xml"}, strings.NewReader(text), t.Output(), t.Output())
-	for _, name := range []string{"report.html"} {
+	for _, name := range []string{"report.html", "junit.xml"} {
 		if written, err := os.ReadFile(name); err != nil || bytes.ContainsAny(written, "\x1b\u009b\u202e") {
 			t.Errorf("%s has a control character, or is missing: %v", name, err)
 		}

@@ -28,6 +28,9 @@ func TestAllocationsGrowNoFasterThanTheHistory(t *testing.T) {
 	}{
 		{"keys", "safe", func(i, _ int) string { return fmt.Sprintf(`"key":"k%d",%s`, i/2, writeThenRead(i)) }},
 		{"names of hints", "linearizable", func(i, _ int) string { return fmt.Sprintf(`"hints":{"h%d":1},%s`, i, writeThenRead(i)) }},
+		{"names of hints and keys", "regular", func(i, _ int) string {
+			return fmt.Sprintf(`"key":"k%d","hints":{"h%d":1},%s`, i/2, i, writeThenRead(i))
+		}},
 		{"appends", "linearizable", func(i, n int) string {
 			if i == n-1 {
 				return fmt.Sprintf(`"f":"get","out":%q`, strings.Repeat(piece, i))

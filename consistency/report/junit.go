@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // The elements of JUnit's XML, as test servers read it. Times are left out, so
@@ -66,7 +67,7 @@ func writeJUnit(w io.Writer, suites []junitSuite) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, phrase.WithoutControls(string(text)))
 	return err
 }
 

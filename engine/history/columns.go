@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 	"strconv"
 
@@ -292,6 +293,27 @@ func (c *Column) slice(keep []int32) *Column {
 
 // Columns are the hints of a View by name.
 type Columns map[string]*Column
+
+// manyHints is the number of names above which a slice of a View has only the hints that its operations may have.
+const manyHints = 64
+
+// slice returns the hints of the operations keep. If each key has hints of its own, a column of every name for every
+// key would take memory in the square of the number of keys.
+func (c Columns) slice(keep []int32) Columns {
+	sliced := make(Columns, min(len(c), manyHints))
+	for name, column := range c {
+		if len(c) <= manyHints || column.kind != nil || slices.ContainsFunc(keep, column.isRecorded) {
+			sliced[name] = column.slice(keep)
+		}
+	}
+	return sliced
+}
+
+// isRecorded reports whether operation i has the hint, usable or not.
+func (c *Column) isRecorded(i int32) bool {
+	kind, _ := c.get(i)
+	return kind != KindAbsent
+}
 
 // Names returns the names of the hints, sorted.
 func (c Columns) Names() []string { return algo.SortedKeys(c) }

@@ -235,10 +235,7 @@ func (v *View) Slice(keep []int32) *View {
 	w.Read, w.Idle, w.PartOf = pick(v.Read, keep), pick(v.Idle, keep), pick(v.PartOf, keep)
 	w.Rewrite = pick(v.Rewrite, keep)
 	w.In, w.Out = v.In.pick(keep), v.Out.pick(keep)
-	w.Hints = make(Columns, len(v.Hints))
-	for name, c := range v.Hints {
-		w.Hints[name] = c.slice(keep)
-	}
+	w.Hints = v.Hints.slice(keep)
 	return &w
 }
 
