@@ -93,7 +93,7 @@ func (g replicas) apply(r *rand.Rand, op *history.Op[history.Value, history.Valu
 	case "cas":
 		expected := at(max(0, *index-r.IntN(2)))
 		op.In, op.Out = history.Array(expected, value), history.Bool(expected == at(*index))
-		writes = expected == at(*index) && expected != value
+		writes = expected == at(*index)
 	}
 	if op.Outcome == history.Info {
 		op.Out, writes = history.Absent, writes && r.IntN(2) == 0
@@ -237,7 +237,7 @@ func (h replicated) trueLag(v *history.View, x int32, allKeys bool) (a consisten
 	a.Sight = consistency.Measured
 	for w := range int32(v.N) {
 		gap := v.Invoke[x] - v.Return[w] - v.ClockError.All
-		if !v.Read[w] && !v.Info[w] && (allKeys || v.Key[w] == v.Key[x]) && h.index[v.Ops[w]] > h.index[v.Ops[x]] &&
+		if v.MakesVersion(w) && !v.Info[w] && (allKeys || v.Key[w] == v.Key[x]) && h.index[v.Ops[w]] > h.index[v.Ops[x]] &&
 			(gap > 0 || gap == 0 && v.Ties == history.TiesPrecede) {
 			a.Versions, a.Time = a.Versions+1, max(a.Time, gap)
 		}

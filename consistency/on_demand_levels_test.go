@@ -63,6 +63,12 @@ func registersOnDemand() spec.Model[map[string]history.Value, registerCall, hist
 		isRefused := out != nil && *out == history.Bool(false)
 		return call.F == "get" || call.F == "cas" && (isRefused || pair[0] == pair[1])
 	}
+	m.Effect = func(call registerCall, out *history.Value) (effect history.Effect) {
+		if call.F == "cas" && out != nil && *out == history.True {
+			effect.Change = history.Writes
+		}
+		return effect
+	}
 	return m
 }
 

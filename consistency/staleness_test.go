@@ -231,7 +231,7 @@ func twinAge(v *history.View, tokens spec.Tokens, x, initial int32) consistency.
 	}
 	nameless := false
 	for w := range int32(v.N) {
-		update := !v.Read[w] && (v.Idle == nil || !v.Idle[w])
+		update := v.MakesVersion(w) && (v.Idle == nil || !v.Idle[w])
 		if !update || v.Key[w] != v.Key[x] || twinBefore(v, x, w) {
 			continue
 		}
@@ -266,7 +266,7 @@ func twinAge(v *history.View, tokens spec.Tokens, x, initial int32) consistency.
 // certain reports whether w is an answered update that says what it leaves and
 // cannot have been refused.
 func certain(v *history.View, tokens spec.Tokens, w int32) bool {
-	return !v.Read[w] && !v.Info[w] && tokens.Write(w) >= 0 && (tokens.Want(w) < 0 || tokens.Demand(w) >= 0)
+	return v.MakesVersion(w) && !v.Info[w] && tokens.Write(w) >= 0 && (tokens.Want(w) < 0 || tokens.Demand(w) >= 0)
 }
 
 // twinBefore reports whether a returned before b was invoked.

@@ -8,9 +8,12 @@ package history
 import "slices"
 
 // IsRewrite reports whether a read-only operation with this effect is a rewrite. A delete that finds no key is none,
-// and neither is an operation that concerns no data.
+// and neither is an operation that concerns no data. A model may name the value that a refused write would have stored,
+// so Stores counts only if the operation found that value too.
 func (e Effect) IsRewrite() bool {
-	return (e.Stores != Absent || e.Change == Writes) && e.Removal != Removes && !e.Incidental
+	storesWhatItFinds := e.Stores != Absent && e.Stores == e.Finds
+	writesUnknownValue := e.Stores == Absent && e.Change == Writes
+	return (storesWhatItFinds || writesUnknownValue) && e.Removal != Removes && !e.Incidental
 }
 
 // IsRewrite reports whether View.Rewrite marks operation i.

@@ -33,10 +33,11 @@ func (m *untyped) effectOf(c call) history.Effect {
 	return m.derivedEffect(c)
 }
 
-// isRewrite reports whether a completed operation, which changes no state, stored the value that it found.
+// isRewrite reports whether a completed operation, which changes no state, stored the value that it found. One whose
+// result was not recorded may have been refused.
 func (m *untyped) isRewrite(c call) bool {
 	saysWhatIsStored := m.effect != nil || m.values != nil || m.writes != nil
-	return saysWhatIsStored && m.effectOf(c).IsRewrite()
+	return saysWhatIsStored && c.out != nil && m.effectOf(c).IsRewrite()
 }
 
 // wasRefused reports whether a completed read, which has this effect, asked the store to write.

@@ -154,15 +154,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		levelRelations = []Relation{{Precedes: levelOrder, Group: sessionsOnKeys(s.View)}}
 	}
 	d, notes := f.withHints(leveldef.ForHistory(d, s.View), s)
-	if f.IgnoresNumbering {
-		notes = append(notes, "the proof does not claim that each change has a number of its own")
-	}
-	if f.disclaimsPositions(s.View) {
-		notes = append(notes, "the proof does not claim that the reads of one position saw the same writes")
-	}
-	if f.IgnoresGaps {
-		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
-	}
+	notes = append(notes, f.disclaimers(s.View)...)
 	c := &checker{Definition: d, file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
 	c.relations = slices.Concat(relationsOf(extra, f.OracleRelations), relationsOf(levelOrder, levelRelations))
 	if levelOrder != nil {
@@ -176,6 +168,20 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		r = c.unlessUnshown(r)
 	}
 	return r, err
+}
+
+// disclaimers returns a note for each condition that the proof does not claim to meet.
+func (f *File) disclaimers(v *history.View) (notes []string) {
+	if f.IgnoresNumbering {
+		notes = append(notes, "the proof does not claim that each change has a number of its own")
+	}
+	if f.disclaimsPositions(v) {
+		notes = append(notes, "the proof does not claim that the reads of one position saw the same writes")
+	}
+	if f.IgnoresGaps {
+		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
+	}
+	return notes
 }
 
 // define returns the definition of the file's level.

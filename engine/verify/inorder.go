@@ -6,7 +6,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
@@ -15,12 +14,13 @@ func (p *piece) inOrder(placed []int32, relations []Relation) error {
 	if err := p.inLevelOrder(placed); err != nil || p.extra == nil {
 		return err
 	}
-	for _, x := range placed {
+	inSubject := make([]int32, len(placed))
+	for i, x := range placed {
 		if p.extra(x, x) {
 			return p.misplaced(x, x)
 		}
+		inSubject[i] = p.part[x]
 	}
-	inSubject := algo.Map(placed, func(x int32) int32 { return p.part[x] })
 	inPiece := func(op int32) int32 { return int32(slices.Index(p.part, op)) }
 	for i := range relations {
 		pair, err := relations[i].findMisplaced(inSubject)

@@ -15,7 +15,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
@@ -124,11 +123,15 @@ func (p *positioned) ordersRead(a, read int32) bool {
 
 // sessionsOnKeys gives two operations the same number if they have the same session and key, as ordersRead requires.
 func sessionsOnKeys(v *history.View) []int32 {
-	numbers := map[[2]int32]int32{}
-	return algo.Map(v.Positions(), func(x int32) int32 {
-		number, _ := algo.Number(numbers, [2]int32{v.Process[x], v.Key[x]})
-		return number
-	})
+	numbers := make([]int32, v.N)
+	last := map[[2]int32]int32{} // by session and key
+	for x := range int32(v.N) {
+		last[[2]int32{v.Process[x], v.Key[x]}] = x
+	}
+	for x := range numbers {
+		numbers[x] = last[[2]int32{v.Process[x], v.Key[x]}]
+	}
+	return numbers
 }
 
 // mayBeAheadOf reports whether a has no pair with a later read of its session because it isAhead.

@@ -4,12 +4,8 @@ package verify
 // take linear time. Any other relation is asked about all pairs, and if those are too many, the proof is not checkable.
 
 import (
-	"fmt"
-	"maps"
+	"errors"
 	"slices"
-
-	"pinyon/internal/algo"
-	"pinyon/internal/phrase"
 )
 
 // Relation is one source of the order of the oracles, or of a level in Go. Its operations are positions in the subject's
@@ -27,8 +23,7 @@ type Relation struct {
 // maxPairs is the most pairs about which one relation is asked for one order. They take some tens of seconds.
 const maxPairs = 1_000_000_000
 
-var errManyPairs = fmt.Errorf("a rule is no sort order, and would have to be tested on more than %s pairs of operations",
-	phrase.Number(maxPairs))
+var errManyPairs = errors.New("a rule is no sort order, and would have to be tested on more than a billion pairs of operations")
 
 // relationsOf returns the relations that make up extra, which may be nil. known may list them.
 func relationsOf(extra func(a, b int32) bool, known []Relation) []Relation {
@@ -43,14 +38,20 @@ func (r *Relation) inGroups(ops []int32) [][]int32 {
 	if r.Group == nil {
 		return [][]int32{ops}
 	}
-	groups := map[int32][]int32{}
+	var groups [][]int32
+	indexOf := map[int32]int{} // by number of a group
 	for _, op := range ops {
-		if group := r.Group[op]; group >= 0 {
-			groups[group] = append(groups[group], op)
+		number := r.Group[op]
+		if number < 0 {
+			continue
 		}
+		if _, isKnown := indexOf[number]; !isKnown {
+			indexOf[number] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[indexOf[number]] = append(groups[indexOf[number]], op)
 	}
-	// A fixed order gives the same proof the same error.
-	return algo.Map(slices.Sorted(maps.Keys(groups)), func(group int32) []int32 { return groups[group] })
+	return groups
 }
 
 // findMisplaced returns two operations of order, of which the later one precedes the earlier one. It returns nil if
@@ -126,7 +127,7 @@ func (r *Relation) misplacedInPairs(order []int32) []int32 {
 // are none.
 func (r *Relation) findAcrossKeys(ops, key []int32) ([]int32, error) {
 	hasOneKey := func(group []int32) bool {
-		return algo.All(group, func(op int32) bool { return key[op] == key[group[0]] })
+		return !slices.ContainsFunc(group, func(op int32) bool { return key[op] != key[group[0]] })
 	}
 	groups := slices.DeleteFunc(r.inGroups(ops), hasOneKey)
 	if r.Successors == nil && hasManyPairs(groups...) {

@@ -163,7 +163,7 @@ func TestVerifierRefusesTooManyPairs(t *testing.T) {
 		t.Fatal(pass, err)
 	}
 	answer := verifyProofOf(t, pass, path)
-	if answer.Answer != verify.NotCheckable || !strings.Contains(answer.Reason, "more than 1,000,000,000 pairs") {
+	if answer.Answer != verify.NotCheckable || !strings.Contains(answer.Reason, "more than a billion pairs") {
 		t.Errorf("got %+v", answer)
 	}
 }

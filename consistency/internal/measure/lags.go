@@ -249,8 +249,8 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	rules := sub.Rules()
 	// k.Reads has the lag of each read: first as values and times show it, and after AddHints as hints do too.
 	k := strategy.LagsByValues(m.budget.Context(), m.question.Subject, rules)
-	for i, x := range t.Ops {
-		m.agesByValues[x] = m.age(k.Reads[i])
+	for i, r := range k.ReadsOnly() {
+		m.agesByValues[t.Ops[i]] = m.age(r)
 	}
 	// Package lag takes a read to have missed every write that the hints put after it, whichever keys that has changed.
 	isOneKey := !m.question.Subject.OnDemand
@@ -271,7 +271,7 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for i, r := range k.Reads {
+	for i, r := range k.ReadsOnly() {
 		// Unanswered is a pending read, and Unnamed a read whose result does not name a value. Refused says that
 		// the result only excludes a value.
 		if r.Sight != lag.Unanswered && k.Refused(int32(i)) {

@@ -88,7 +88,7 @@ func readAges(ctx context.Context, s *spec.Subject, o strategy.Options, refine f
 			strategy.AddHints(measured, hinted.Slice(ops, part).Hard)
 		}
 		refine(measured)
-		for i, r := range measured.Reads {
+		for i, r := range measured.ReadsOnly() {
 			if r.Sight == lag.Measured && measured.Refused(int32(i)) { // hints place it, but it names no value
 				r = lag.Read{Sight: lag.Unnamed}
 			}

@@ -97,34 +97,49 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 }
 
 // withReadsInRealTime takes parts in whose witnesses each read stands at the version that it saw. In the result, it
-// stands as close to that version as it can without preceding an operation that returned before its call.
+// stands as close to that version as real time and its session allow.
 func (c *checker) withReadsInRealTime(parts []spec.Part) []spec.Part {
-	realTime := order.RealTime(c.view, order.Span{})
+	sources := append(order.RealTime(c.view, order.Span{}), order.Session(c.view, nil, false))
 	place := make([]int64, c.view.N)
 	return algo.Map(parts, func(p spec.Part) spec.Part {
 		for i, op := range p.Witness {
 			place[op] = 2 * int64(i) // the odd places are for the reads that move
 		}
-		byCall := slices.Clone(p.Witness)
-		order.SortBy(byCall, c.view.Call)
-		for _, source := range realTime {
-			clock := source.Relation.(*order.Clock)
-			byReturn := slices.Clone(p.Witness)
-			order.SortBy(byReturn, clock.Out)
-			latest := int64(-1) // of the places of the operations that have returned
-			for _, op := range byCall {
-				for ; len(byReturn) > 0 && clock.Precedes(byReturn[0], op); byReturn = byReturn[1:] {
-					latest = max(latest, place[byReturn[0]])
-				}
-				if c.view.Read[op] && latest > place[op] {
-					place[op] = latest | 1
+		latestBefore := algo.Map(sources, func(s order.Source) func(op int32) int64 {
+			return latestPlaceBefore(s.Relation.(*order.Clock), p.Witness, place)
+		})
+		p.Witness = slices.Clone(p.Witness)
+		order.SortBy(p.Witness, c.view.Call)
+		for _, op := range p.Witness {
+			for _, latest := range latestBefore {
+				if least := latest(op); c.view.Read[op] && least > place[op] {
+					place[op] = least | 1
 				}
 			}
 		}
-		algo.Sort32StableFunc(byCall, func(a, b int32) int { return cmp.Compare(place[a], place[b]) })
-		p.Witness = byCall
+		algo.Sort32StableFunc(p.Witness, func(a, b int32) int { return cmp.Compare(place[a], place[b]) })
 		return p
 	})
+}
+
+// latestPlaceBefore returns a function that gives the greatest place of those of ops that clock puts before an
+// operation. It must be asked in the order of the calls.
+func latestPlaceBefore(clock *order.Clock, ops []int32, place []int64) func(op int32) int64 {
+	byEnd := slices.Clone(ops)
+	order.SortBy(byEnd, clock.Out)
+	waiting := map[int32][]int32{} // by group of the clock: those that have not preceded any operation so far
+	for _, op := range byEnd {
+		waiting[clock.GroupOf(op)] = append(waiting[clock.GroupOf(op)], op)
+	}
+	latest := map[int32]int64{}
+	return func(op int32) int64 {
+		group := clock.GroupOf(op)
+		for len(waiting[group]) > 0 && clock.Precedes(waiting[group][0], op) {
+			latest[group] = max(latest[group], place[waiting[group][0]])
+			waiting[group] = waiting[group][1:]
+		}
+		return latest[group]
+	}
 }
 
 // checkAgainAt returns the verdict at another level, under the name of the first.

@@ -98,23 +98,37 @@ type Key struct {
 	// staleIndexes has each writeIndex by which some read is stale. missedWrites explains a lag from
 	// them.
 	staleIndexes []writeIndex
+	isRewrite    func(x int32) bool
+}
+
+// ReadsOnly returns Reads without the rewrites, which are measured too, but are writes to the user.
+func (k *Key) ReadsOnly() []Read {
+	reads := slices.Clone(k.Reads)
+	for x := range reads {
+		if k.isRewrite(int32(x)) {
+			reads[x] = Read{}
+		}
+	}
+	return reads
 }
 
 // New measures the reads of v by values and real time. m is the model, as a machine for v, or nil
 // if values are to be ignored. Unless known is set, the object may start with any value.
 func New(v *history.View, m spec.Machine, known bool) *Key {
 	// No read can miss a rewrite. To take it for a read only drops order, so the lower bounds hold.
+	isRewrite := v.IsRewrite
 	v = v.WithRewritesAsReads()
 	// The first clock of real time holds for all pairs of operations. A second, if the clock error is given by
 	// node, only orders those of one node.
 	clock := order.RealTime(v, order.Span{})[0].Relation.(*order.Clock)
 	k := &Key{
-		Reads:   make([]Read, v.N),
-		view:    v,
-		begin:   clock.In,
-		end:     clock.Out,
-		initial: -1,
-		source:  slices.Repeat([]int32{unknownSource}, v.N),
+		Reads:     make([]Read, v.N),
+		view:      v,
+		isRewrite: isRewrite,
+		begin:     clock.In,
+		end:       clock.Out,
+		initial:   -1,
+		source:    slices.Repeat([]int32{unknownSource}, v.N),
 	}
 	for x := range int32(v.N) {
 		switch {

@@ -228,12 +228,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 		// A level from a YAML file gives each operation its own guarantee. Entitled tells which.
 		p.Entitled = level.Entitled()
 	}
-	p.TryCore = brute.Core
-	p.TryOrders = brute.Allows
-	p.TryViews = brute.DecideViews
-	p.TrySession = func(part *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
-		return readHintsOf(p, s.View, part.View).DecideSession(part, level, extra)
-	}
+	lendReference(p, s)
 	if level, ok := definitions.Levels.Registered()[p.Level]; ok && p.LevelText == "" {
 		if i := slices.IndexFunc(p.Parts, func(part verify.FilePart) bool { return part.Level != "" }); i >= 0 {
 			reason := "only the code of level " + p.Level + " says that it implies " + phrase.Printable(p.Parts[i].Level) +
@@ -262,6 +257,16 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 			"the numbering of the writes, or the gaps in the log")
 	}
 	return r, errs.Located(path, err)
+}
+
+// lendReference lets the verifier of p call the reference implementation on parts of s.
+func lendReference(p *verify.File, s *spec.Subject) {
+	p.TryCore = brute.Core
+	p.TryOrders = brute.Allows
+	p.TryViews = brute.DecideViews
+	p.TrySession = func(part *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
+		return readHintsOf(p, s.View, part.View).DecideSession(part, level, extra)
+	}
 }
 
 // adoptEventual reports whether the proof is at the level eventual, and then makes that the level of the options.
