@@ -206,7 +206,7 @@ func (a *app) printAssumptions(o order.Oracle) {
 // scopeWords says which operations an oracle compares with each other.
 func scopeWords(o order.Oracle) string {
 	switch {
-	case len(o.ShardHints) > 0:
+	case o.AllKeys && len(o.ShardHints) > 0:
 		return "operations with the same " + phrase.And(o.ShardHints) + ", whatever their keys"
 	case o.AllKeys:
 		return "operations across all keys"

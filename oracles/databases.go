@@ -51,7 +51,9 @@ func redis() builtin {
 Offsets are compared only if the hint replid is equal. A write stores master_replid and
 master_repl_offset beside the value, and a read returns them. Operations with equal
 offsets stay unordered, since the offset may not advance without replicas.`
-	return native("redis", doc, []string{"replid", "offset"}, order.ByRecordedKeys(redisOrder))
+	b := native("redis", doc, []string{"replid", "offset"}, order.ByRecordedKeys(redisOrder))
+	b.oracle.ShardHints = []string{"replid"}
+	return b
 }
 
 // redisOrder adds the relation "a has a lower offset than b, under the same replication ID".

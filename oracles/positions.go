@@ -61,7 +61,7 @@ func (d *document) findSharedPositions(n *numberedView, p *places, clock *order.
 // addLog adds the log to r if some write is pending. clock is the order of p. The position of an operation is the last
 // of its hints, such as the index that follows a term. unique says that no two writes that need a place have the same.
 func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *order.Rules) {
-	if n.Read == nil || !n.hasPendingWrite() {
+	if n.Read == nil || !r.WantsLogs && !n.hasPendingWrite() {
 		return
 	}
 	own := n.design.positions == positionsOwn

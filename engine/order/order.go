@@ -128,6 +128,8 @@ type Rules struct {
 	Numberings []Numbering
 	// Logs give the operations their positions in a log, whose gaps say where pending writes can be.
 	Logs []Log
+	// WantsLogs asks an oracle for its Logs even if no write is pending, as one may be in a later part of the history.
+	WantsLogs bool
 	// LevelOrder is the hard order that the level requires. An oracle may read it, to derive further order.
 	LevelOrder []Source
 	// Defined lets an oracle say whether its rules are defined on any pair of
@@ -215,7 +217,7 @@ type Oracle struct {
 	// puts a before c. Comparisons of numbers, tuples and vector clocks all do. The function is then asked about a few
 	// pairs for each operation, and otherwise about all pairs. It concerns only an oracle that is made from a [Comparison].
 	Transitive bool
-	// ShardHints only describe an oracle with AllKeys: it compares operations that have the same values of these hints.
+	// ShardHints only describe the oracle: it compares operations that have the same values of these hints.
 	ShardHints []string
 	// Order adds to r what v's hints say. An error is the oracle's own fault
 	// (it orders an operation before itself, or a pair both ways by one rule).

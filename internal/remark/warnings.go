@@ -142,7 +142,7 @@ var (
 	HintsStartLate = unchecked("hints-start-late", Passes, WholeHistory,
 		"Only a part of a followed history has hints, and reads in the rest match several writes.")
 	NeedsDiscarded = unchecked("needs-discarded", Passes, WholeHistory,
-		"The id, process or hints of an operation may conflict with one that `--follow` has discarded.")
+		"The id, process, hints or order of an operation may conflict with one that `--follow` has discarded.")
 	AmbiguousReads = unchecked("ambiguous-reads", Passes, AtLeast,
 		"The history has hints, but some reads have no usable one, and match several writes.")
 	OracleUnused = question("oracle-unused", Passes, AnyWindow,

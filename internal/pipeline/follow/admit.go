@@ -6,6 +6,7 @@ package follow
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"pinyon/engine/history"
@@ -29,12 +30,13 @@ func (s *stream) admitLines() (*window, error) {
 	for _, f := range s.files {
 		f.lateness -= f.lateness / 8 // it decays, so that one late line does not hold back the horizon forever
 	}
+	commonHorizon := s.horizonOfAllCuts()
 	var late []lateOp
 	for i := range w.opLines {
 		// An operation has no key until noteCall has seen it.
 		if w.key(i) == nil {
 			k := s.noteCall(w, i)
-			if w.call(i) < k.horizon {
+			if w.call(i) < max(k.horizon, commonHorizon) {
 				late = append(late, lateOp{key: k, call: w.call(i), end: w.end(i)})
 			}
 			late = append(late, s.reviveRequest(w, i)...)
@@ -124,9 +126,28 @@ type lateOp struct {
 	why       string // replaces the usual reason for giving the key up
 }
 
+// horizonOfAllCuts returns the latest horizon by which any key was cut, or longAgo if the keys are independent.
+func (s *stream) horizonOfAllCuts() int64 {
+	horizon := int64(longAgo)
+	if s.ordersAcrossKeys {
+		for _, k := range s.keys {
+			horizon = max(horizon, k.horizon+s.allowedLag())
+		}
+	}
+	return horizon
+}
+
 // accommodateLateOps takes back the cuts that late operations contradict, as far as the undo log allows. It reports
 // whether the window has to be parsed again.
 func (s *stream) accommodateLateOps(late []lateOp) (changed bool) {
+	// The result and the hints of a completed operation may contradict the discarded operations of any key.
+	contradictsAll := func(op lateOp) bool { return op.end != history.Never && op.call < s.horizonOfAllCuts() }
+	if slices.ContainsFunc(late, contradictsAll) {
+		changed = s.restoreKeys(s.allKeys())
+		if slices.ContainsFunc(late, contradictsAll) {
+			s.warnOfDiscarded("a line arrived after operations of other keys from its time had been discarded")
+		}
+	}
 	for _, op := range late {
 		k := op.key
 		if op.end != history.Never {

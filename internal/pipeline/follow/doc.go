@@ -44,7 +44,9 @@
 // key fail. A key that does not pass gets them back, with the lines that were dropped last, and is checked again.
 // Operations are discarded only if the model reads each operation without regard to the others
 // (spec.Subject.Separable). Rules that compare operations however far apart they are, such as that ids differ, are kept
-// by recurring.go. A chain of order across keys is not kept for discarded operations.
+// by recurring.go. order.go checks that the order across keys fits the discarded operations, and gaps.go that the log
+// has room for the pending writes. An assumption that a line will not come late only permits a cut: if the line comes,
+// the cut is taken back, or there is no pass (admit.go).
 //
 // A window must be decoded as the whole history would be, so the model is also shown one sample of each shape of
 // operation (reading.go). TestWindowEqualsWhole compares the verdict of the window with that of the whole.

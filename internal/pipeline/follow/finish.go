@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
 )
@@ -26,8 +25,7 @@ func (s *stream) finish(ctx context.Context) (*pipeline.Result, error) {
 			s.addLines(i, last+"\n")
 		}
 	}
-	ctx, release := budget.Finishing(ctx) // the work goes on after an interrupt
-	defer release()
+	ctx = context.WithoutCancel(ctx) // a signal is the normal end, so the last check has its usual budget
 	s.endedEarly = unfinished != nil && (s.skew > 0 || len(s.files) > 1)
 	if s.endedEarly {
 		// The latest results may rest on calls that were never written, so only a violation before the horizon is

@@ -57,6 +57,8 @@ type cutState struct {
 	lastCutReturn int64        // the latest return before the last cut; longAgo if there was no cut
 	horizon       int64        // the cuts assumed that no operation still to come was called before this time
 
+	past keyPast // see order.go
+
 	// discardedNames has the name of each completed operation that was discarded, once. Another reading of their results
 	// could have left the key in other states; see other_readings.go.
 	discardedNames []string

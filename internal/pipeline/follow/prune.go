@@ -20,10 +20,6 @@ import (
 // largeKeyOps is how many operations a key may keep before the user is told that memory grows.
 const largeKeyOps = 1 << 15
 
-// orderWithinWindows is what a pass assumes if the keys cannot be checked one by one. A cut keeps the greatest hints,
-// but not all order that leads through discarded operations from one key to another.
-const orderWithinWindows = "no violation needs a chain of order across keys that leads through discarded operations"
-
 // pruner holds the state for discarding operations from one checked window. Its methods name an operation by its
 // index x in view.
 type pruner struct {
@@ -32,7 +28,8 @@ type pruner struct {
 	check       *windowCheck
 	view        *history.View
 	cutter      *discard.Window        // finds the cut of each key
-	readHorizon int64                  // stream.horizon when the pruning began
+	joining     *joining               // nil if there is nothing to join
+	readHorizon int64                  // no key is cut by a later horizon
 	before      map[*keyState]cutState // for each key that has been changed, what the undo log needs to restore it
 	dropped     []bool                 // by operation: a cut sends it to the undo log; see markDropped
 }
@@ -52,6 +49,7 @@ func (s *stream) prune(ctx context.Context, c *windowCheck, passed []passedKey, 
 		passed = s.alsoPassed(hinted, passed)
 	}
 	s.abandonOldRequests(c.window)
+	s.ordersAcrossKeys = s.ordersAcrossKeys || !c.Report.Verdict.Split && len(c.plainSubject.View.KeyName) > 1
 	p := &pruner{stream: s, window: c.window, check: c, view: c.plainSubject.View, readHorizon: s.horizon(), before: before}
 	p.dropped = make([]bool, p.view.N)
 	// The model may panic in a state that the check never reached. Then the remaining operations are kept, since
@@ -67,6 +65,13 @@ func (s *stream) prune(ctx context.Context, c *windowCheck, passed []passedKey, 
 			s.namesByFile = true
 			return nil
 		}
+		if s.ordersAcrossKeys {
+			p.readHorizon = p.commonHorizon()
+		}
+		if p.cutter.Log != nil && !p.cutter.IsRegister() {
+			p.readHorizon = min(p.readHorizon, p.firstRecentTimeout())
+		}
+		p.joining = s.newJoining(c, p.cutter, passed)
 		for _, k := range passed {
 			p.pruneKey(k)
 		}
@@ -79,13 +84,66 @@ func (s *stream) prune(ctx context.Context, c *windowCheck, passed []passedKey, 
 	}
 	// Record which guessed oracle, if any, was in force for these cuts.
 	s.noteCut(c, before)
-	if rule := p.cutter.RuleWithoutAnchor(p.dropped, p.viewTime(p.readHorizon)); rule != "" {
-		s.totals.Partial = true
-		s.warnOfDiscarded("later hints cannot be compared with some that were discarded (%s)", rule)
+	for _, x := range p.cutter.WithoutAnchor(p.dropped, p.viewTime(p.readHorizon)) {
+		s.noteUnanchored(c, x)
 	}
-	if !c.Report.Verdict.Split && len(p.view.KeyName) > 1 {
-		s.assume(orderWithinWindows)
+	if p.joining != nil {
+		p.joining.join()
 	}
+}
+
+// joinLastWindow compares the check c, after which nothing is pruned, with the operations that were discarded.
+func (s *stream) joinLastWindow(ctx context.Context, c *windowCheck, passed []passedKey) {
+	if !s.totals.Partial || c.Kind != spec.Consistent || !s.ordersAcrossKeys && len(c.Definitions.Oracles) == 0 {
+		return
+	}
+	cutter := s.newCutter(ctx, c)
+	if cutter == nil || len(passed) < len(c.plainSubject.View.KeyName) {
+		if s.ordersAcrossKeys {
+			s.warnOfDiscarded("the last operations: " + mayContradict)
+		}
+	} else if j := s.newJoining(c, cutter, passed); j != nil {
+		j.join()
+	}
+}
+
+// commonHorizon returns a horizon for all keys. Whatever has no result yet follows all operations that ended before it.
+func (p *pruner) commonHorizon() int64 {
+	horizon := p.readHorizon
+	for x := range int32(p.view.N) {
+		if p.isOpen(x) {
+			horizon = min(horizon, p.window.call(p.check.windowOp(x)))
+		}
+	}
+	return max(horizon, longAgo+p.allowedLag()) - p.allowedLag()
+}
+
+// recentOps is how many of the window's last operations are recent, as a multiple of GuessAbove.
+const recentOps = 4
+
+// firstRecentTimeout returns the earliest call of a recent pending update, or history.Never. A cut settles whether such
+// an update has taken effect, and in which gap of the log. So all keys wait until later results can have shown that.
+func (p *pruner) firstRecentTimeout() int64 {
+	first := int64(history.Never)
+	for x := int32(max(0, p.view.N-recentOps*min(p.view.N, p.GuessAbove))); int(x) < p.view.N; x++ {
+		if p.view.Info[x] && !p.isPendingRead(x) {
+			first = min(first, p.window.call(p.check.windowOp(x)))
+		}
+	}
+	return first
+}
+
+// allowedLag is how long before its call a read may take effect.
+func (s *stream) allowedLag() int64 {
+	if s.level.Bound == nil {
+		return 0
+	}
+	return min(max(0, int64(s.level.Bound.Time)), history.MaxTime)
+}
+
+// isOpen reports whether later lines may change the result or the hints of x.
+func (p *pruner) isOpen(x int32) bool {
+	return p.view.Info[x] && p.mayComplete(x) || p.isUnsettledRequest(x)
 }
 
 // alsoPassed returns the keys that passed the check c and are among those that passed another check.
@@ -106,6 +164,9 @@ func (s *stream) cutterOrKeepAll(ctx context.Context, c *windowCheck) *discard.W
 		s.whyKeepAll = "model " + c.Definitions.Model.Name + " interprets these operations together"
 	} else if s.samples.whyInseparable != "" {
 		s.whyKeepAll = s.samples.whyInseparable
+	} else if _, isPerKey := c.Definitions.Level.StalenessBound(); isPerKey && s.ordersAcrossKeys {
+		// Such a bound lets a later read precede the discarded operations of other keys.
+		s.whyKeepAll = "several rules order different keys"
 	} else if cutter := s.newCutter(ctx, c); cutter == nil {
 		s.whyKeepAll = "the hints do not form a total order"
 	} else if s.level.Bound != nil && !cutter.IsRegister() {
@@ -194,14 +255,15 @@ func (p *pruner) pruneKey(k passedKey) {
 		UnknownStart:   k.unknownStart,
 		Guessed:        k.guessed,
 		WithheldValues: k.withheldValues,
+		IsJoined:       p.joining != nil,
 	}
 	horizon := p.readHorizon
 	oldestOpen := -1 // the operation of the window that holds the horizon of this key back
 	var pendingReads []int32
 	hasPendingUpdate := false
 	for _, x := range k.ops {
-		open := p.view.Info[x] && p.mayComplete(x) || p.isUnsettledRequest(x)
-		if open && p.window.call(p.check.windowOp(x)) < horizon {
+		open := p.isOpen(x)
+		if open && p.window.call(p.check.windowOp(x)) <= horizon {
 			oldestOpen = p.check.windowOp(x)
 			horizon = p.window.call(oldestOpen)
 		}
@@ -249,6 +311,9 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 	k.horizon = max(k.horizon, horizon)
 	k.guessed = k.guessed || cut.Guessed
 	for _, x := range cut.Drop {
+		if p.joining != nil {
+			p.joining.leaving[x] = true
+		}
 		if !p.view.Info[x] {
 			// The undo log may share the list, so it must not grow in place.
 			k.discardedNames = algo.AppendNew(slices.Clip(k.discardedNames), p.view.FName[p.view.F[x]])

@@ -11,6 +11,7 @@ import (
 	"hash/maphash"
 	"maps"
 	"math/bits"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -121,15 +122,26 @@ func (s *stream) checkProcess(f *inputFile, l *line, call int64) {
 func (s *stream) checkHints(c *windowCheck) {
 	v := c.plainSubject.View
 	callLine := func(x int32) *line { return c.window.callLine(c.windowOp(x)) }
-	var earlier, fresh []int32 // the completed operations that have been here before, and the others
+	if len(c.Definitions.Oracles) == 0 {
+		return
+	}
+	earlier, fresh := c.completedOps()
 	for i := range c.Definitions.Oracles {
 		oracle := &c.Definitions.Oracles[i]
+		isUnanchored := func(x int32) bool {
+			group := groupOf(v, oracle, x)
+			return s.unanchored.has(group) || s.unanchored.mayHaveForgotten(group)
+		}
+		if s.unanchored.recent != nil {
+			if at := slices.IndexFunc(fresh, isUnanchored); at >= 0 {
+				l := callLine(fresh[at])
+				s.warnOfDiscarded("%s:%d: these hints cannot be compared with some that were discarded (oracle %s)",
+					s.files[l.file].path, l.number, oracle.Name)
+			}
+		}
 		for _, statement := range oracle.Statements {
 			if !statement.ReachesFarBack {
 				continue
-			}
-			if earlier == nil && fresh == nil {
-				earlier, fresh = c.completedOps()
 			}
 			hints := hintsOfStatement{view: v, oracle: oracle, statement: statement}
 			if x, found := s.findRecurring(hints, earlier, fresh); found {
@@ -142,6 +154,23 @@ func (s *stream) checkHints(c *windowCheck) {
 	for _, x := range fresh {
 		callLine(x).hintsRemembered = true
 	}
+}
+
+// noteUnanchored records that no operation is left with which to compare later hints of the group of x. That does no
+// harm if the group has no more operations, like the replication id of a Redis before a failover.
+func (s *stream) noteUnanchored(c *windowCheck, x int32) {
+	for i := range c.Definitions.Oracles {
+		s.unanchored.add(groupOf(c.plainSubject.View, &c.Definitions.Oracles[i], x))
+	}
+}
+
+// groupOf returns a number that x shares with all operations with which the oracle may compare it.
+func groupOf(v *history.View, oracle *order.Oracle, x int32) number {
+	shard, _ := hintsOfStatement{view: v}.text(x, oracle.ShardHints)
+	if !oracle.AllKeys {
+		shard += v.KeyName[v.Key[x]]
+	}
+	return number{value: hashOf(oracle.Name + " " + shard)}
 }
 
 // completedOps splits the completed operations of the View of c by whether checkHints has seen them.

@@ -131,14 +131,11 @@ func TestCallThatOverlapsADiscardedOneOfItsProcessIsNoPass(t *testing.T) {
 
 func TestShardWhoseHintsAreAllDiscardedIsNoPass(t *testing.T) {
 	o := withOracle(t, "fields: {shard: int, seq: int}\nscope: {same: shard}\norder_by: seq")
-	for shards, wantsWarning := range map[int]bool{1: false, 2: true} {
-		ops := writesAndReads(func(n int) string { return fmt.Sprintf(`"shard":%d,"seq":%d`, min(n/10, shards-1), n) })
-		r := followPipes(t, tinyWindows, o, Options{}, eventLines(ops))
-		text := pipeline.Explain(&r.Report)
-		if strings.Contains(text, "later hints cannot be compared with some that were discarded") != wantsWarning {
-			t.Errorf("with %d shards: %s", shards, text)
-		}
-	}
+	ops := writesAndReads(func(n int) string { return fmt.Sprintf(`"shard":%d,"seq":%d`, min(n/10, 1), n) })
+	requirePass(t, o, eventLines(ops))
+	lastWrite := &ops[farApart-2]
+	lastWrite.ending = `"outcome":"ok","hints":{"shard":0,"seq":0}`
+	requireNoPass(t, o, eventLines(ops), "these hints cannot be compared with some that were discarded")
 }
 
 func TestBoundOnAReplicasLagKeepsTheWholeHistory(t *testing.T) {

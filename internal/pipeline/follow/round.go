@@ -83,7 +83,9 @@ func (s *stream) checkAndPrune(ctx context.Context, final bool) (checks []*windo
 			s.measureLags(ctx, w, c) // how stale the reads were, for the totals
 			// A cut holds only under the chosen reading of the results. It could make another reading fail, and so
 			// turn an ambiguity into a violation.
-			if !final && turn < maxPruningTurns && c.Ambiguity == nil {
+			if final {
+				s.joinLastWindow(ctx, c, passed)
+			} else if turn < maxPruningTurns && c.Ambiguity == nil {
 				s.prune(ctx, c, passed, before)
 			}
 		}

@@ -16,7 +16,6 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
-	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
@@ -82,6 +81,15 @@ type stream struct {
 	overdueCalls map[callID]line       // see overdue.go
 	requests     knownRequests         // see requests.go
 	pastHints    map[string]*numberSet // by statement of an oracle; see recurring.go
+
+	// unanchored has the groups of operations, such as shards, whose greatest hint is gone; see recurring.go.
+	unanchored numberSet
+
+	// These join the windows into one linearization; see order.go and gaps.go.
+	ordersAcrossKeys     bool      // the keys of some window could not be checked one by one
+	lastRank             int64     // the greatest that has been given
+	takenPositions       numberSet // in the store's log
+	writesSharePositions bool      // so the gaps in the log prove nothing
 
 	guess   guessState // about an oracle that nobody named; see guess.go
 	remarks remarks    // the warnings and notices of earlier windows
@@ -238,8 +246,7 @@ func (s *stream) checkAsItGrows(ctx context.Context) (*pipeline.Result, error) {
 		s.notifyOfGrowth(s.whyKeepAll)
 	}
 	// An interrupt asks for the verdict on what has been written so far, so it must not cancel the rounds.
-	roundCtx, release := budget.Finishing(ctx)
-	defer release()
+	roundCtx := context.WithoutCancel(ctx)
 	for {
 		more, err := s.readFiles(ctx.Err() != nil)
 		if err != nil {

@@ -185,10 +185,6 @@ func (s *stream) setCounts(r *pipeline.Result) {
 func (s *stream) withAssumptions(r *pipeline.Result) *pipeline.Result {
 	r.Report.DropRemarks(remark.FollowAssumption.Is) // from an earlier call
 	for _, what := range s.totals.Assumptions {
-		// Only a pass assumes that no violation needs order between operations of different windows.
-		if what == orderWithinWindows && r.Kind == spec.Violation {
-			continue
-		}
 		remark.FollowAssumption.Note(&r.Report, "the verdict assumes that "+what)
 	}
 	return r

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
@@ -120,8 +119,7 @@ func (f *wholeFile) finish(ctx context.Context) (*pipeline.Result, error) {
 	// missing: an interrupt, or that cut.
 	last, unfinished := f.lastLine(ctx, f.tail, len(f.text) > 0)
 	f.isComplete = unfinished == nil
-	ctx, release := budget.Finishing(ctx) // the work goes on after an interrupt
-	defer release()
+	ctx = context.WithoutCancel(ctx) // a signal is the normal end, so the last check has its usual budget
 	r := f.checkText(ctx, f.path, append(f.text, last...))
 	if r.Kind == spec.Violation && unfinished != nil && whyProvisionalInWhole(r) != "" {
 		// The result is an error that asks for a check of the finished history.

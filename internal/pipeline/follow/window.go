@@ -48,6 +48,7 @@ type line struct {
 	end             int64
 	// removedList is the list that this completion took out of a queue, or history.Absent; see queue.go.
 	removedList history.Value
+	place       *place // of a call: where it stands among the discarded operations, or nil; see order.go
 
 	consumed        bool // of a line in the undo log: it moves on to keyState.consumed
 	overdue         bool // it is a call that was taken to have timed out; see overdue.go

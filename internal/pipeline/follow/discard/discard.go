@@ -32,7 +32,7 @@ type Level struct {
 type Limits struct {
 	EnumerateAbove int // all states of a key are enumerated only if it has more settled operations than this
 	// GuessAbove is how many old operations a key may keep for the sake of an exact verdict. Beyond that, a register is
-	// cut by a guess, and a pending write is no longer checked against the gaps in the log.
+	// cut by a guess.
 	GuessAbove int
 	MaxStarts  int // the most states from which a key may continue
 }
@@ -41,12 +41,15 @@ type Limits struct {
 type Window struct {
 	Level
 	Limits
+	// Log is that of an oracle which gives each write a position of its own, or nil. Only its exported fields are set.
+	Log           *order.Log
+	LogHasAllKeys bool // all keys share the Log
+
 	view         *history.View
 	machine      spec.Machine
 	capabilities spec.Capabilities     // what the machine says about its object
 	hintOrder    []order.Source        // the order that the oracles give
 	hintClocks   []*order.Clock        // the clocks among hintOrder, called hint clocks
-	positions    []int64               // in a log that gives each write a position of its own, or nil
 	skew         int64                 // operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
 	ends         []int64               // a buffer for jitProblem, which all keys share
@@ -77,9 +80,10 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 			return nil
 		}
 	}
-	for _, log := range rules.Logs {
-		if log.OwnPositions {
-			w.positions = log.Position
+	for i := range oracles {
+		if log := logOf(&oracles[i], s.View); log != nil {
+			w.Log = log
+			w.LogHasAllKeys = oracles[i].AllKeys
 		}
 	}
 	w.machine = s.Machine(ctx, s.View, false)
@@ -94,33 +98,91 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 	return w
 }
 
-// RuleWithoutAnchor returns the name of a hint clock that would lose its anchor if the marked operations were dropped,
-// or "". A later operation could then precede a dropped one by its hint, and no check would notice. Each group of the
-// clock, such as a shard, needs its own anchor: an operation that stays, has returned before the horizon, and has a
-// hint at least as great as any that is dropped.
-func (w *Window) RuleWithoutAnchor(dropped []bool, horizon int64) string {
-	for _, source := range w.hintOrder {
-		c, isClock := source.Relation.(*order.Clock)
-		if !isClock {
+// logOf returns the log of an oracle that gives each write a position of its own, or nil.
+func logOf(o *order.Oracle, v *history.View) *order.Log {
+	if !slices.ContainsFunc(o.Statements, func(s order.Statement) bool { return s.About == order.AboutGaps }) {
+		return nil
+	}
+	rules := order.NewRules(v)
+	rules.WantsLogs = true
+	if o.Order(v, rules) != nil || len(rules.Logs) == 0 || !rules.Logs[0].OwnPositions {
+		return nil
+	}
+	return &rules.Logs[0]
+}
+
+// Clocks returns the hard order of the level and the oracles. Any other hard order relates operations of one key.
+func (w *Window) Clocks() (clocks []*order.Clock) {
+	for _, source := range w.hardOrder() {
+		if c, isClock := source.Relation.(*order.Clock); isClock {
+			clocks = append(clocks, c)
+		}
+	}
+	return clocks
+}
+
+// Effective returns the linearization of k without the operations that need no place in it: pending ones on which
+// nothing depends, and those that a start may have placed already.
+func (w *Window) Effective(k *Key) []int32 {
+	o := object{Window: w, Key: k}
+	if len(k.Ops) > 0 && o.followsRegisterRules() {
+		return newRegister(o).linearized
+	}
+	placed := map[int32]bool{}
+	for _, start := range k.Starts {
+		for _, indexInHistory := range start.Placed {
+			placed[indexInHistory] = true
+		}
+	}
+	return algo.Filter(k.Linearization, func(x int32) bool {
+		return !placed[w.view.Ops[x]] && (w.view.Idle == nil || !w.view.Idle[x])
+	})
+}
+
+// WritesWithOwnPositions returns the operations of a key's linearization that need a position of their own in the Log.
+// If in doubt whether a write has changed the state, it assumes so.
+func (w *Window) WritesWithOwnPositions(linearization []int32) (writes []int32) {
+	held := int32(-1) // the token of a register's value, if it is known
+	for _, x := range linearization {
+		if w.view.Read[x] {
 			continue
 		}
+		isIdle := false
+		if w.IsRegister() {
+			isIdle = w.Log.MayBeIdle != nil && w.Log.MayBeIdle[x] && !w.view.Info[x] && held >= 0 && held == w.writtenToken[x]
+			held = w.writtenToken[x]
+		}
+		if !isIdle && (w.Log.Exempt == nil || !w.Log.Exempt(x)) {
+			writes = append(writes, x)
+		}
+	}
+	return writes
+}
+
+// WithoutAnchor returns an operation for each group of a hint clock, such as a shard, that would lose its anchor if the
+// marked operations were dropped. A later operation of that group could then precede a dropped one by its hint, and no
+// check would notice. An anchor stays, has returned before the horizon, and has a hint at least as great as any that is
+// dropped.
+func (w *Window) WithoutAnchor(dropped []bool, horizon int64) (lost []int32) {
+	for _, c := range w.hintClocks {
 		_, in := clockSides(c)
-		greatestKept := map[int32]int64{}
+		greatest := map[int32]int64{}
 		for x := range int32(w.view.N) {
-			if kept, known := greatestKept[c.GroupOf(x)]; !dropped[x] && w.end(x) < horizon && (!known || kept < in(x)) {
-				greatestKept[c.GroupOf(x)] = in(x)
+			if kept, known := greatest[c.GroupOf(x)]; !dropped[x] && w.end(x) < horizon && (!known || kept < in(x)) {
+				greatest[c.GroupOf(x)] = in(x)
 			}
 		}
 		for x := range int32(w.view.N) {
 			if !dropped[x] || w.view.Info[x] || !hasHint(c, x) {
 				continue
 			}
-			if kept, known := greatestKept[c.GroupOf(x)]; !known || kept < in(x) {
-				return source.Name
+			if kept, known := greatest[c.GroupOf(x)]; !known || kept < in(x) {
+				lost = append(lost, x)
+				greatest[c.GroupOf(x)] = order.OutNever // one operation stands for its group
 			}
 		}
 	}
-	return ""
+	return lost
 }
 
 // IsRegister reports whether the model says which values its operations read and write.
@@ -152,6 +214,10 @@ type Key struct {
 	MayComplete func(x int32) bool
 	// Expires is the time by which a pending operation has taken effect, if it ever does, plus the clock skew.
 	Expires func(x int32) int64
+
+	// IsJoined says that the Linearization also meets conditions that this package does not know: the order across keys,
+	// or the gaps in the log. So the key may continue only from the state to which that order leads.
+	IsJoined bool
 
 	// The fields below say what earlier cuts left.
 
@@ -207,8 +273,7 @@ func (w *Window) FindCut(k *Key) Cut {
 	if len(k.Ops) == 0 {
 		return Cut{}
 	}
-	hasOneStart := k.Starts == nil || len(k.Starts) == 1 && k.Starts[0].Placed == nil
-	if w.IsRegister() && hasOneStart {
+	if o.followsRegisterRules() {
 		return newRegister(o).findCut()
 	}
 	// Enumeration knows only linearizability, and is too costly for a few operations.
@@ -216,6 +281,11 @@ func (w *Window) FindCut(k *Key) Cut {
 		return Cut{}
 	}
 	return o.enumerate()
+}
+
+// followsRegisterRules reports whether the object is a register with exactly one start.
+func (o object) followsRegisterRules() bool {
+	return o.IsRegister() && (o.Starts == nil || len(o.Starts) == 1 && o.Starts[0].Placed == nil)
 }
 
 // settled reports whether x returned before the call of every operation that is in flight or yet to come.

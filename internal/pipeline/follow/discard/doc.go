@@ -4,7 +4,7 @@
 // The input is a window (the operations still in memory) in which a key has passed, with the linearization that the
 // check found for that key. The output is a [Cut]: the operations to remove, and the states from which the key
 // continues. The rest of the window then has the same verdict as the whole history, however the history goes on.
-// Order between keys, and what an oracle says beyond a total order, is not carried over a cut.
+// Package follow sees to the order between keys, and to what an oracle says beyond a total order.
 //
 // # The rules
 //

@@ -41,7 +41,48 @@ func (o object) enumerate() Cut {
 	if len(configurations) > o.MaxStarts {
 		return Cut{TooManyStates: true}
 	}
-	return o.cutAt(configurations, s.Ended(), anchors)
+	if !o.IsJoined || len(configurations) == 1 {
+		return o.cutAt(configurations, s.Ended(), anchors)
+	}
+	for _, start := range p.Starts {
+		if known, ok := o.replay(start, s.Ended()); ok {
+			cut := o.cutAt([]jit.Configuration{known}, s.Ended(), anchors)
+			cut.Guessed = true
+			return cut
+		}
+	}
+	return Cut{TooManyStates: true}
+}
+
+// replay returns the configuration in which the known linearization leaves the object after the last of the ended
+// operations. ok is false if that linearization does not work from start.
+func (o object) replay(start jit.Configuration, ended []int32) (c jit.Configuration, ok bool) {
+	if o.capabilities.Nondeterministic != nil {
+		return c, false
+	}
+	hasEnded := algo.Set(ended)
+	left := algo.Count(o.Linearization, func(x int32) bool { return hasEnded[x] }) // an expired operation may be left out
+	state := start.State
+	c.State = state
+	c.Placed = algo.Filter(start.Placed, func(x int32) bool { return !hasEnded[x] })
+	for _, x := range o.Linearization {
+		isNew := !slices.Contains(start.Placed, x) && (o.view.Idle == nil || !o.view.Idle[x])
+		if isNew {
+			if state, ok = o.machine.Step(state, x); !ok {
+				return c, false
+			}
+		}
+		if left == 0 {
+			continue
+		}
+		c.State = state
+		if hasEnded[x] {
+			left--
+		} else if isNew {
+			c.Placed = append(c.Placed, x)
+		}
+	}
+	return c, true
 }
 
 // enumerationLimit returns the time before which an operation must have ended for its return to be processed. That
@@ -70,35 +111,7 @@ func (o object) enumerationLimit() (limit int64, anchors []int32) {
 		limit = min(limit, o.end(anchor))
 		anchors = append(anchors, anchor)
 	}
-	if border := o.gapBorder(); border >= 0 {
-		limit = min(limit, o.end(border))
-		anchors = append(anchors, border)
-	}
 	return limit, anchors
-}
-
-// gapBorder returns one more anchor, or -1, for a log in which a pending write needs a free position. Package jit
-// ignores that condition, and a window has room for any number of writes before its first position. So a recent pending
-// write stays until later results can have shown its effect, and so does an operation with a position that precedes it.
-func (o object) gapBorder() int32 {
-	recent := o.Ops[max(0, len(o.Ops)-o.GuessAbove):]
-	firstCall := int64(history.Never)
-	for _, x := range recent {
-		if o.view.Info[x] {
-			firstCall = min(firstCall, o.view.Invoke[x])
-		}
-	}
-	border := int32(-1)
-	if o.positions == nil || firstCall == history.Never {
-		return border
-	}
-	for _, x := range o.Ops {
-		precedesAll := o.end(x) < firstCall
-		if o.positions[x] != order.InNever && !o.view.Info[x] && (border < 0 || precedesAll) {
-			border = x
-		}
-	}
-	return border
 }
 
 // precedes reports whether any of the sources puts a before b.

@@ -55,7 +55,7 @@
 
 - rule: A call in flight holds back its key's horizon.
   file: prune.go
-  old: 'open && p.window.call(p.check.windowOp(x)) < horizon'
+  old: 'open && p.window.call(p.check.windowOp(x)) <= horizon'
   new: 'false'
   test: TestWindowEqualsWhole
 
@@ -176,9 +176,57 @@
 
 - rule: Hints that lose their anchor keep a stream from passing.
   file: prune.go
-  old: 'p.viewTime(p.readHorizon)); rule != ""'
-  new: 'p.viewTime(p.readHorizon)); false'
+  old: 's.noteUnanchored(c, x)'
+  new: '_ = x'
   test: TestShardWhoseHintsAreAllDiscardedIsNoPass
+
+- rule: Keys that are ordered together are cut by one horizon.
+  file: prune.go
+  old: 'p.readHorizon = p.commonHorizon()'
+  new: '_ = p'
+  test: TestCallInFlightHoldsBackTheCutsOfAllKeys
+
+- rule: A late line is compared with the cuts of all keys.
+  file: admit.go
+  old: 'max(k.horizon, commonHorizon)'
+  new: 'max(k.horizon, min(k.horizon, commonHorizon))'
+  test: TestLateLineThatContradictsAnotherKeyIsNoPass
+
+- rule: A window must fit between the ranks of discarded operations.
+  file: order.go
+  old: 'lower[node] >= upper[node]'
+  new: 'false'
+  test: TestChainThroughADiscardedOperationIsNoPass
+
+- rule: The last window is compared with the discarded operations too.
+  file: round.go
+  old: 's.joinLastWindow(ctx, c, passed)'
+  new: '_ = c'
+  test: TestChainThroughADiscardedOperationIsNoPass
+
+- rule: A discarded pending write keeps its position in the log.
+  file: gaps.go
+  old: 'if j.leaving[r.op] {'
+  new: 'if false {'
+  test: TestPendingWriteNeedsAGapAmongDiscardedWrites
+
+- rule: The position of a discarded write is no gap.
+  file: gaps.go
+  old: '!given[n] && !j.takenPositions.has(n)'
+  new: '!given[n]'
+  test: TestPendingWriteNeedsAGapAmongDiscardedWrites
+
+- rule: A key continues only from a state that the gaps in the log allow.
+  file: prune.go
+  old: 'p.joining != nil,'
+  new: 'false,'
+  test: TestQueueContinuesOnlyFromStatesThatTheLogAllows
+
+- rule: A cut keeps the position before a recent pending write.
+  file: prune.go
+  old: 'min(p.readHorizon, p.firstRecentTimeout())'
+  new: 'p.readHorizon + 0'
+  test: TestCutMakesNoRoomInTheLog
 
 - rule: A pipe that closes inside a line is no pass.
   file: follow.go

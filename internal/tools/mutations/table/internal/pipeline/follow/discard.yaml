@@ -12,13 +12,6 @@
   test: TestLateChanges
   package: internal/pipeline/follow
 
-- rule: A cut keeps the position before a pending write.
-  file: enumerate.go
-  old: 'border >= 0 {'
-  new: 'false {'
-  test: TestCutMakesNoRoomInTheLog
-  package: internal/pipeline/follow
-
 - rule: A read may lag by the bound in time.
   file: guards.go
   old: 'countBelow(t.latestEnd, timeMinus(call, int64(bound.Time)))'
