@@ -37,6 +37,8 @@ var (
 		lazyregexp.New(`(?i)(?:\B|` + escapedGap + `)--?` + secretName + `(?: +|[^\w.=*-])()`),
 		// -u ann:X, as curl takes it, but not -u http://h
 		lazyregexp.New(wordStart + `(?:-s?u|--user)(?:\W|` + escapedGap + `)*[^\s:=]+:()/?[^\s/]`),
+		// Authorization: Token X, whose first word is only the scheme
+		lazyregexp.New(`(?i)\bauthorization[\\"']*(?::| *=>) *[\\"'\[]*\w+ [\\"']*()[^\s\\"']`),
 		// 'password': 'X', Authorization: Bearer X, and their kin in other languages, but not the path in /etc/secret: X
 		lazyregexp.New(`(?i)(?:^|[^\w./-]|` + escapedGap + `)` + secretName +
 			`(?:\\*["']? *(?::|=>) *(?:b?\\*["'])?(?:(?:bearer|basic) )?()[^\s\\"']|\\*"? ()\\*["'])`),
@@ -183,10 +185,11 @@ func maskNamed(text string) string {
 }
 
 // secretsAt returns the secrets at some places of a text. The first word of an open-ended one is only a guess, so it
-// counts only if it is no ordinary word.
+// counts only if it is no ordinary word, or stands in double quotes as in JSON.
 func secretsAt(text string, values []namedValue) (secrets []string) {
 	for _, value := range values {
-		if word := text[value.start:value.end]; !value.isOpenEnded || isUnusual(word) {
+		isInQuotes := strings.HasSuffix(text[:value.start], `"`) && strings.HasPrefix(text[value.end:], `"`)
+		if word := text[value.start:value.end]; !value.isOpenEnded || isInQuotes || isUnusual(word) {
 			secrets = append(secrets, word)
 		}
 	}

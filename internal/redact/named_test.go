@@ -183,6 +183,20 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 }
 
 // A program may print the arguments that it was given.
+func TestSecretsOfFieldsAndHeadersAreLearned(t *testing.T) {
+	for argument, want := range map[string]string{
+		`{"password":"hunter2"}`: "hunter2", "Authorization: Token s3cretvalue": "s3cretvalue",
+		"Authorization:Token s3cretvalue": "s3cretvalue", "Authorization: Bearer s3cretvalue": "s3cretvalue",
+	} {
+		if got := InArguments([]string{"a", argument}); !slices.Contains(got, want) {
+			t.Errorf("%s has the secrets %q", argument, got)
+		}
+		if got := Command(Strict(argument)); strings.Contains(got, want) {
+			t.Errorf("%s became %s", argument, got)
+		}
+	}
+}
+
 func TestNamedArgumentsAreLearned(t *testing.T) {
 	got := InArguments([]string{"a", "--password", "the first", "--token=s3c'ond", "--region", "north", "--pass", "2",
 		"mysql", "-p$PW", "mysql", "-pZq8v", "{'password': 'host'"})
