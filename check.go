@@ -82,7 +82,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 func VerifyFile(ctx context.Context, path, proofPath string, o Options) (verify.Result, *verify.File, error) {
 	result, file, err := proof.Verify(ctx, path, proofPath, o.internal())
 	if err == nil && result.Answer == verify.Accepted && file.Verdict == spec.Consistent.String() {
-		if failure := read.RefuseFailedRuns(path); failure != nil { // a proof is only about the history
+		if failure := read.RefuseFailedRuns(o.Allow, path); failure != nil { // a proof is only about the history
 			result = verify.Result{Answer: verify.NotCheckable, Reason: failure.Error()}
 		}
 	}

@@ -36,7 +36,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 		return nil, nil, errs.Classify(err)
 	}
 	doubts := explain.LostInConversion(input, &o)
-	if failure := read.RefuseFailedRuns(path); failure != nil {
+	if failure := read.RefuseFailedRuns(o.Allow, path); failure != nil {
 		doubts = append(doubts, remark.RunFailed.Warning("the run did not pass", failure.Error()))
 	}
 	if question := o.Policy().Ask(doubts); question != nil {

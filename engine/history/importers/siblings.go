@@ -11,19 +11,35 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // runFiles are the files of which any one marks the directory of a run. A run writes its schedule before it starts the
 // store, but a copy of its directory may have only some of the files.
 var runFiles = []string{"schedule.jsonl", "faults.jsonl", "summary.json", "summary.lost", "run.yaml", "history-head.gz"}
 
+// runFileStarts has the beginnings of those of runFiles whose names other programs use too. A full disk leaves them empty.
+var runFileStarts = map[string]func() *regexp.Regexp{
+	"run.yaml": lazyregexp.New(`^$|(?m)^run: 1$`),
+	"summary.json": lazyregexp.New(`^$|^\{\s*"(?:error|crashes|unknown|vacuous|unavailable|diverged|lost|replicas|disk|` +
+		`violation|history_lines|caveat|warnings|statistics)":`),
+}
+
 // IsRun reports whether dir is a directory that "pinyon run" wrote.
 func IsRun(dir string) bool {
-	return slices.ContainsFunc(runFiles, func(name string) bool { return has(dir, name) })
+	return slices.ContainsFunc(runFiles, func(name string) bool {
+		start := runFileStarts[name]
+		if start == nil || !has(dir, name) {
+			return has(dir, name)
+		}
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		return err != nil || start().Match(text)
+	})
 }
 
 // refuseOtherHistories returns an error if the directory root, in which p was found, has a second history.
@@ -118,7 +134,7 @@ func hasOperations(files fs.FS, name string) bool {
 	}
 	defer file.Close()
 	sample, _ := io.ReadAll(io.LimitReader(file, sampleSize))
-	if _, _, err := detect(newSource(name, string(sample), &Options{})); err != nil {
+	if _, _, err := detect(newSource(name, string(sample), &Options{})); err != nil && !isPacked(string(sample)) {
 		return false
 	}
 	h, _, err := Load("-", Options{Stdin: io.MultiReader(bytes.NewReader(sample), file)})

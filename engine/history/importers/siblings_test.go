@@ -17,6 +17,8 @@ func TestSecondHistoryIsRefused(t *testing.T) {
 		{"of another format", map[string]string{"history.jsonl": oneOwn, "history.edn": oneEDN}, true},
 		{"known only by its content", map[string]string{"history.jsonl": oneOwn, "more/second": oneText}, true},
 		{"packed", map[string]string{"history.txt": oneText, "history-2.txt.gz": oneText}, true},
+		{"packed under another name", map[string]string{"history.jsonl": oneOwn, "b.gz": zipped(t, "b", oneText)}, true},
+		{"beside a summary of tests", map[string]string{"history.jsonl": oneOwn, "n2.jsonl": oneOwn, "summary.json": `{"tests":3}`}, true},
 		{"an earlier test", map[string]string{"latest/history.edn": oneEDN, "earlier/history.edn": oneEDN}, true},
 		{"beside a run", map[string]string{"history.jsonl": oneOwn, "faults.jsonl": "", "history-2.jsonl": oneOwn}, true},
 		{"none in a Jepsen store", map[string]string{

@@ -131,7 +131,7 @@ func openTails(path string, o *pipeline.Options) (tails []*tail, err error) {
 		if paths, err = merge.DistinctFiles(append(paths, o.Together...)); err != nil {
 			return nil, err
 		}
-		if err := read.RefuseFailedRuns(paths...); err != nil {
+		if err := read.RefuseFailedRuns(o.Allow, paths...); err != nil {
 			return nil, err
 		}
 	}

@@ -7,8 +7,10 @@ import (
 	"context"
 	"os"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/internal/pipeline/definitions"
@@ -34,7 +36,7 @@ func History(ctx context.Context, path string, o *settings.Options) (*history.Ra
 	}
 	if len(o.Together) > 0 {
 		paths := append([]string{path}, o.Together...)
-		if err := RefuseFailedRuns(paths...); err != nil {
+		if err := RefuseFailedRuns(o.Allow, paths...); err != nil {
 			return nil, nil, err
 		}
 		return merge.Files(paths, how, o.OverriddenFields())
@@ -51,8 +53,9 @@ func History(ctx context.Context, path string, o *settings.Options) (*history.Ra
 }
 
 // RefuseFailedRuns returns an error if one of the paths is a run that cannot pass, whatever its history says. It serves
-// the uses of a history that would lose the facts about the run, such as converting or merging it.
-func RefuseFailedRuns(paths ...string) error {
+// the uses of a history that would lose the facts about the run, such as converting or merging it. allow has the
+// codes of the warnings that such a run may have.
+func RefuseFailedRuns(allow []string, paths ...string) error {
 	for _, dir := range algo.Filter(paths, importers.IsRun) {
 		run, err := runfacts.ReadSummary(dir)
 		if err != nil {
@@ -61,11 +64,8 @@ func RefuseFailedRuns(paths ...string) error {
 		if run == nil { // it is of an early release, and complete
 			continue
 		}
-		why := cmp.Or(run.Error, run.Unknown, run.Vacuous)
-		if failure := run.WorstFailure(); failure != nil {
-			why = failure.Text
-		}
-		if why != "" {
+		run.Allow = allow
+		if verdict, why := run.Verdict(&spec.Verdict{Kind: spec.Consistent}); verdict != report.Consistent {
 			return errs.Malformedf("%s: the run did not pass, whatever its history says (%s); "+
 				"to use only the history, name its file", dir, why)
 		}
