@@ -41,6 +41,8 @@ func newComparison(ctx context.Context, m *Model, ops []Operation, v *history.Vi
 	return order.Comparison{
 		Compare:    func(a, b int32) Ordering { return m.Order(ops[v.Ops[a]], ops[v.Ops[b]]) },
 		Transitive: m.Transitive,
+		Owner:      m,
+		Inputs:     v.Ops,
 		Stop:       func() bool { return ctx.Err() != nil },
 		Describe: func(x int32) string {
 			op := ops[v.Ops[x]]

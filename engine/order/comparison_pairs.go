@@ -28,6 +28,9 @@ type passedTest struct {
 	sawSoft bool
 }
 
+// testCutShort is a key of View.Memo. It says that the time ran out during a test of so many pairs.
+type testCutShort int64
+
 // pairsWorthKeeping is the size from which a test is kept. A smaller one is quickly repeated.
 const pairsWorthKeeping = 1_000_000
 
@@ -50,6 +53,11 @@ func (d *derivation) startPairTest() {
 		d.pairs += int64(len(ops)) * int64(len(ops)-1) / 2
 	}
 	d.testsAll = !d.Transitive && d.pairs <= d.limits.allPairs
+	// Explanations and measurements have no Stop. They must not begin a test for which the check had no time.
+	if d.Stop == nil && d.view.Memo != nil {
+		_, wasCutShort := d.view.Memo.Load(testCutShort(d.pairs))
+		d.testsAll = d.testsAll && !wasCutShort
+	}
 	if key := d.memoKey(); key != nil {
 		kept, _ := d.view.Memo.Load(key)
 		earlier, _ := kept.(passedTest)
@@ -74,6 +82,9 @@ func (d *derivation) finishPairTest() {
 	case !d.Transitive:
 		d.omission = "the time ran out while its function was asked about all " + pairs + "; " + transitiveAdvice
 		d.notice = d.omission // the verdict will be unknown, which shows no omissions
+		if d.view.Memo != nil && d.pairs >= pairsWorthKeeping {
+			d.view.Memo.Store(testCutShort(d.pairs), true)
+		}
 	case d.skippedSingles:
 		d.omission = "thousands of operations are pending or have no hard order with those around them, " +
 			"and not all pairs of these were compared"

@@ -61,6 +61,22 @@ func TestComparisonThatRunsOutOfTimeSaysSo(t *testing.T) {
 	}
 }
 
+func TestComparisonWithoutAStopRepeatsNoTestThatWasCutShort(t *testing.T) {
+	const n = 1500
+	calls := 0
+	c := comparisonOf(func(a, b int32) bool {
+		calls++
+		return a < b
+	})
+	v := comparisonView(rand.New(rand.NewPCG(1, 1)), n, 1, 0)
+	for _, c.Stop = range []func() bool{func() bool { return calls > n*n/8 }, nil} {
+		calls = 0
+		if compared, err := NewCompared(v, c, true); err != nil || compared.omission == "" || calls > n*n/2 {
+			t.Errorf("got %v and %q after %d calls", err, compared.omission, calls)
+		}
+	}
+}
+
 func TestComparisonOfManyPairsAdvisesToStateTransitivity(t *testing.T) {
 	effort.Slow(t)
 	c, err := NewCompared(comparisonView(rand.New(rand.NewPCG(1, 1)), 10_001, 1, 0), comparisonOf(cmp.Less[int32]), true)

@@ -236,7 +236,8 @@ type Oracle struct {
 	// Statements list what the oracle says, for people and for the account of what was checked; optional.
 	Statements []Statement
 	// Rewrites lists the reads of v that stored the value which they found, and that the store numbered like any other
-	// write. A check orders them as writes, but a read that misses one is not stale. It may be nil.
+	// write. A check orders them as writes, but a read that misses one is not stale. It is needed only for a model that
+	// does not say what its operations store, since View.Rewrite has all others. It may be nil.
 	Rewrites func(v *history.View) []int32
 	// Assumptions are what must be true of the store's hints for the order to be right; optional.
 	Assumptions []Assumption

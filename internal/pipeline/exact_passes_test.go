@@ -201,6 +201,29 @@ func TestALowerBoundPlacesNoStaleRead(t *testing.T) {
 	}
 }
 
+// The last get is stale, and no rule can put it before a write, although one does that for an earlier get.
+func TestAnUpperBoundOfOtherReadsPlacesNoRead(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "seq":1 "process":1`, `3-4 get a 1 "seq":1,"exact":1 "process":1`,
+		`10-11 put a 2 "seq":2 "process":1`, `30-31 put a 1 "seq":3 "process":1`, `40-41 get a 1 "seq":1,"exact":0`)
+	for _, rules := range []string{
+		`['a.process == b.process && a.seq < b.seq']`,
+		`['a.kind == "write" && b.kind == "read" && a.seq <= b.seq || a.exact == 1 && b.kind == "write" && a.seq < b.seq']`,
+	} {
+		o := withOracle(writeTemp(t, "mine.yaml", "oracle: mine\nversion: 1\nfields: {seq: int, exact: int}\nhard: "+rules))
+		o.Level = "max-staleness:20ms"
+		wantWarning(t, checkText(t, o, text), pinyon.Consistent, "1 read matches several writes")
+	}
+}
+
+// Such a function does not say whether a read saw the write with its own number.
+func TestAFunctionWithoutARuleForTiesPlacesTheLastRead(t *testing.T) {
+	o := withSeqOracle(false, hasLowerSeq)
+	o.Level = "max-staleness:20ms"
+	text := timedHistory(`1-2 put a 1 "seq":1`, `3-4 get a 1 "seq":1`, `10-11 put a 2 "seq":2`, `30-31 put a 1 "seq":3`,
+		`40-41 get a 1 "seq":3`)
+	wantWarning(t, checkText(t, o, text), pinyon.Consistent, "")
+}
+
 func TestAPartWithoutHintsIsNoPass(t *testing.T) {
 	for want, isBare := range map[string]func(i int) bool{
 		"2 calls at node n9 completed without its hints, and none with them": func(i int) bool { return i < 2 },

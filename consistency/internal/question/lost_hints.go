@@ -15,14 +15,14 @@ import (
 // fewUnhinted is how many calls of one part may lack their hints in any case. A few without hints are common.
 const fewUnhinted = 10
 
+const ordersAPart = "oracle %s orders only a part of the history"
+
 // A partition divides the operations into parts, each of which should have hints.
 type partition struct {
 	parts  int
 	partOf func(op int32) int
 	// describe follows "calls" in a message, to say that they are those of the part of op.
 	describe func(op int32) string
-	// needsOneHint says that a part without any hint is reported, however small it is.
-	needsOneHint bool
 }
 
 func partitionsOf(v *history.View) []partition {
@@ -35,7 +35,6 @@ func partitionsOf(v *history.View) []partition {
 	}
 	byName := by("of ", v.F, v.FName)
 	byNode := by("at node ", v.Node, v.NodeName)
-	byNode.needsOneHint = true
 	byBoth := partition{
 		parts:    byName.parts * byNode.parts,
 		partOf:   func(op int32) int { return byName.partOf(op)*byNode.parts + byNode.partOf(op) },
@@ -49,7 +48,7 @@ func partitionsOf(v *history.View) []partition {
 }
 
 // aboutLostHints returns a reservation if most calls in some part of ops lack the hints that other calls with their
-// names have. It does not count a refusal or an absent key, for which a store may give none.
+// names have, or if a node has none. It does not count a refusal or an absent key, for which a store may give none.
 func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
 	v := u.view
 	columns := algo.Map(u.Hints, func(name string) *history.Column { return v.Hints[name] })
@@ -75,10 +74,31 @@ func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
 	hinted := algo.Filter(ops, func(op int32) bool { return !v.Info[op] && hasHint(op) })
 	for _, p := range partitionsOf(v) {
 		if why := p.describeLoss(hinted, unhinted); why != "" {
-			return []Reservation{u.reservation(remark.HintsSparse, "oracle %s orders only a part of the history", why)}
+			return []Reservation{u.reservation(remark.HintsSparse, ordersAPart, why)}
 		}
 	}
-	return nil
+	return u.aboutBareNodes(hinted, unhinted)
+}
+
+// aboutBareNodes returns a reservation for each node that gave no hint at all, however few its calls were. Each is About
+// its node, so that a check of a growing history can drop it if the node gave hints at another time.
+func (u oracleUse) aboutBareNodes(hinted, unhinted []int32) (list []Reservation) {
+	v := u.view
+	calls := make([]int, len(v.NodeName))
+	for _, op := range unhinted {
+		calls[v.Node[op]]++
+	}
+	for _, op := range hinted {
+		calls[v.Node[op]] = 0
+	}
+	for node, name := range v.NodeName {
+		if calls[node] > 0 {
+			why := fmt.Sprintf("%s at node %s completed without its hints, and none with them",
+				phrase.Count(calls[node], "call"), phrase.Printable(name))
+			list = append(list, u.reservation(remark.HintsSparse.About("node "+name), ordersAPart, why))
+		}
+	}
+	return list
 }
 
 // describeLoss says which part has too many of the unhinted operations, or returns "".
@@ -95,7 +115,7 @@ func (p partition) describeLoss(hinted, unhinted []int32) string {
 	for _, op := range unhinted {
 		with := hintedIn[p.partOf(op)]
 		without := unhintedIn[p.partOf(op)]
-		if without <= max(with, fewUnhinted) && (with > 0 || !p.needsOneHint) {
+		if without <= max(with, fewUnhinted) {
 			continue
 		}
 		others := "none"

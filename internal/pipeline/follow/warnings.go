@@ -10,6 +10,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/remark"
 )
@@ -22,6 +24,8 @@ type remarks struct {
 	firstCall *int64 // see pipeline.Options.FirstCall
 	// sawHints is set if some window had hints.
 	sawHints bool
+	// hintedNodes has the nodes that gave the hints of an oracle in some window.
+	hintedNodes []string
 	// ambiguous is set if a read matched several writes while the history had no hints yet.
 	ambiguous bool
 }
@@ -61,7 +65,29 @@ func (s *stream) keepWarnings(c *windowCheck) {
 			kept = append(kept, w)
 		}
 	}
-	s.remarks.warnings = kept
+	s.noteHintedNodes(c)
+	s.remarks.warnings = slices.DeleteFunc(kept, func(w spec.Remark) bool {
+		return slices.ContainsFunc(s.remarks.hintedNodes, func(node string) bool {
+			return remark.HintsSparse.About("node " + node).Is(w)
+		})
+	})
+}
+
+// noteHintedNodes adds the nodes of c to hintedNodes. In one window, a node may have only its few calls without hints.
+func (s *stream) noteHintedNodes(c *windowCheck) {
+	v := c.plainSubject.View
+	isHinted := make([]bool, len(v.NodeName))
+	for _, name := range definitions.HintsOf(c.Report.CheckedOracles) {
+		column := v.Hints[name]
+		for x := range int32(v.N) {
+			isHinted[v.Node[x]] = isHinted[v.Node[x]] || column.Has(x)
+		}
+	}
+	for node, name := range v.NodeName {
+		if isHinted[node] {
+			s.remarks.hintedNodes = algo.AppendNew(s.remarks.hintedNodes, name)
+		}
+	}
 }
 
 // keepRemarks remembers what the check c has said, before some of its operations are discarded.

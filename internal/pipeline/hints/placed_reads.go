@@ -19,29 +19,21 @@ import (
 // can tell whether it was stale. v.Read must not be nil.
 func PlacedReads(v *history.View, oracle order.Oracle, rules *order.Rules) []bool {
 	placed := make([]bool, v.N)
-	var writes [][]int32
+	writes := completedWrites(v)
 	for _, source := range rules.Hard {
 		hasHint := Placed(v, oracle, &order.Rules{Hard: []order.Source{source}})
-		isPlaced := func(int32) bool { return true }
-		clock, isClock := source.Relation.(*order.Clock)
-		switch {
+		bounds := readBounds{view: v, writes: writes, relation: source.Relation}
+		var isPlaced func(read int32) bool
+		switch clock, isClock := source.Relation.(*order.Clock); {
 		case source.NamesSources || source.Positions != nil:
-		case isClock && source.Function() == nil:
-			// The clock of a rule gives a read an end only if the rule may put it before something. That must be a write.
-			mayFollow := func(op int32) bool { return !v.Read[op] && clock.In[op] != order.InNever }
-			if !slices.ContainsFunc(v.Positions(), mayFollow) {
-				continue
-			}
+			isPlaced = func(int32) bool { return true }
+		case source.Function() != nil:
+			bounds.relation = source.Function()
+			isPlaced = bounds.byAnswers()
+		case isClock:
+			isPlaced = bounds.byClock(clock)
 		default:
-			if writes == nil {
-				writes = completedWrites(v)
-			}
-			bounds := readBounds{view: v, writes: writes, relation: source.Relation}
-			if function := source.Function(); function != nil {
-				bounds.relation = function
-			}
-			hasUpperBound := bounds.namesWithUpperBound()
-			isPlaced = func(read int32) bool { return hasUpperBound[v.F[read]] || bounds.provesFresh(read) }
+			isPlaced = bounds.byAnswers()
 		}
 		for op := range int32(v.N) {
 			placed[op] = placed[op] || v.Read[op] && hasHint[op] && isPlaced(op)
@@ -59,7 +51,7 @@ func completedWrites(v *history.View) [][]int32 {
 	})
 }
 
-// readBounds asks a relation whose form does not show what it says about reads.
+// readBounds finds out what one relation says about the reads.
 type readBounds struct {
 	view     *history.View
 	writes   [][]int32 // see completedWrites
@@ -74,26 +66,55 @@ func (b readBounds) writesAround(read int32) (earlier, others []int32) {
 	return writes[:count], writes[count:]
 }
 
-// namesWithUpperBound says for each name of an operation whether the relation puts some such read before a write. It
-// asks about the writes that are likeliest to follow a read: the two around its call, and the last one.
-func (b readBounds) namesWithUpperBound() []bool {
-	v := b.view
-	found := make([]bool, len(v.FName))
-	for read := range int32(v.N) {
-		if !v.Read[read] || found[v.F[read]] {
-			continue
+// byClock returns the test for the clock of a rule, which gives a read an end only if the rule may put it before
+// something. That must include the latest write that the read could have missed.
+func (b readBounds) byClock(clock *order.Clock) func(read int32) bool {
+	isOnClock := func(write int32) bool { return clock.In[write] != order.InNever && clock.GroupOf(write) >= 0 }
+	onClock := b
+	onClock.writes = algo.Map(b.writes, func(writes []int32) []int32 { return algo.Filter(writes, isOnClock) })
+	hasWrite := slices.ContainsFunc(b.view.Positions(), func(op int32) bool { return !b.view.Read[op] && isOnClock(op) })
+	return func(read int32) bool {
+		earlier, _ := onClock.writesAround(read)
+		if len(earlier) == 0 {
+			return hasWrite
 		}
-		earlier, others := b.writesAround(read)
-		likeliest := slices.Concat(earlier[max(0, len(earlier)-1):], others[:min(1, len(others))], others[max(0, len(others)-1):])
-		found[v.F[read]] = slices.ContainsFunc(likeliest, func(write int32) bool { return b.relation.Precedes(read, write) })
+		return clock.GroupOf(earlier[len(earlier)-1]) == clock.GroupOf(read)
 	}
-	return found
 }
 
-// provesFresh reports whether the relation shows that a read saw all writes that returned before its call.
-func (b readBounds) provesFresh(read int32) bool {
+// byAnswers returns the test for a relation whose form shows nothing.
+func (b readBounds) byAnswers() func(read int32) bool {
 	v := b.view
-	earlier, _ := b.writesAround(read)
+	isBounded := make([]bool, v.N)
+	hasBoundedRead := make([]bool, len(v.FName)) // by name
+	for read := range int32(v.N) {
+		if v.Read[read] && b.precedesAWrite(read) {
+			isBounded[read] = true
+			hasBoundedRead[v.F[read]] = true
+		}
+	}
+	return func(read int32) bool {
+		earlier, others := b.writesAround(read)
+		if isBounded[read] || b.sawAll(read, earlier) {
+			return true
+		}
+		// A rule may leave a read unordered with the write whose hint it shares. If that is the last write of the key, no
+		// other can show the upper bound.
+		return len(others) == 0 && hasBoundedRead[v.F[read]] && b.sawAll(read, earlier[:len(earlier)-1])
+	}
+}
+
+// precedesAWrite asks about the writes that are likeliest to follow a read: the two around its call, and the last one.
+func (b readBounds) precedesAWrite(read int32) bool {
+	earlier, others := b.writesAround(read)
+	follows := func(write int32) bool { return b.relation.Precedes(read, write) }
+	return len(earlier) > 0 && follows(earlier[len(earlier)-1]) ||
+		len(others) > 0 && (follows(others[0]) || follows(others[len(others)-1]))
+}
+
+// sawAll reports whether the relation shows that a read saw these writes, which are in the order of their returns.
+func (b readBounds) sawAll(read int32, earlier []int32) bool {
+	v := b.view
 	latestCall := int64(order.InNever) // of the writes that the read is known to have seen
 	for _, write := range slices.Backward(earlier) {
 		if v.Ret[write] < latestCall { // this write and all before it precede one that the read saw

@@ -453,7 +453,7 @@
 
 - rule: A node without any hints is no pass.
   file: lost_hints.go
-  old: 'byNode.needsOneHint = true'
-  new: ''
+  old: 'return u.aboutBareNodes(hinted, unhinted)'
+  new: 'return nil'
   test: TestAPartWithoutHintsIsNoPass
   package: internal/pipeline

@@ -14,7 +14,7 @@
 
 - rule: A lower bound places only a read that it proves fresh.
   file: placed_reads.go
-  old: 'hasUpperBound[v.F[read]] || bounds.provesFresh(read)'
-  new: 'hasUpperBound[v.F[read]] || true'
+  old: 'if isBounded[read] || b.sawAll(read, earlier) {'
+  new: 'if true {'
   test: TestALowerBoundPlacesNoStaleRead
   package: internal/pipeline
