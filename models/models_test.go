@@ -772,7 +772,7 @@ func TestRefusableAndWhy(t *testing.T) {
 	}
 }
 
-// TestReadOnlyIsExact: an operation is a read if and only if no state is
+// TestReadOnlyIsExact: an operation is a read or a rewrite if and only if no state is
 // changed by it, over all reachable states of a small world.
 func TestReadOnlyIsExact(t *testing.T) {
 	effort.Slow(t)
@@ -807,8 +807,8 @@ func TestReadOnlyIsExact(t *testing.T) {
 						fits, changes = true, changes || to != st
 					}
 				}
-				if fits && s.View.Read[i] == changes {
-					t.Errorf("%s from %q: %s: read-only is %v, but changes a state is %v", e.Name, initial, s.Text(i), s.View.Read[i], changes)
+				if fits && s.View.MakesVersion(i) != changes {
+					t.Errorf("%s from %q: %s: read-only is %v, but changes a state is %v", e.Name, initial, s.Text(i), !s.View.MakesVersion(i), changes)
 				}
 				if changes {
 					writes += len(states)

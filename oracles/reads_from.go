@@ -277,7 +277,7 @@ func valueFound(v *history.View, read int32) (found history.Value, seesWhole boo
 		return history.Absent, false
 	}
 	effect := v.Effect(read)
-	// A compare-and-set from a value to itself counts as a read, but a store may give it a number like any write.
+	// A read that may have stored the value which it found may have a number like any write.
 	return effect.Finds, (effect.SeesWhole || effect.Finds != history.Absent) && !rewrites(effect)
 }
 
@@ -342,8 +342,8 @@ func (w *namedWrites) hintOf(name string, op int32) string {
 // recentOps is how many operations before a read are searched first for a rewrite of its value.
 const recentOps = 16
 
-// noteRewrites adds what the reads among ops store to k.unhinted. A compare-and-set from a value to itself counts as a
-// read, and yet a store may give it a number.
+// noteRewrites adds what the reads among ops store to k.unhinted. A compare-and-set from a value to itself is a read
+// if its result is not known, and yet a store may give it a number.
 func (w *namedWrites) noteRewrites(k *keyWrites, ops []int32) {
 	for _, op := range ops {
 		if !w.Read[op] {

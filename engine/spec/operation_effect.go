@@ -33,11 +33,18 @@ func (m *untyped) effectOf(c call) history.Effect {
 	return m.derivedEffect(c)
 }
 
-// isRewrite reports whether a completed operation, which changes no state, stored the value that it found. One whose
-// result was not recorded may have been refused.
+// isRewrite reports whether a completed operation, which changes no state, stored the value that it found.
 func (m *untyped) isRewrite(c call) bool {
-	saysWhatIsStored := m.effect != nil || m.values != nil || m.writes != nil
-	return saysWhatIsStored && c.out != nil && m.effectOf(c).IsRewrite()
+	if m.effect == nil && m.values == nil && m.writes == nil {
+		return false
+	}
+	effect := m.effectOf(c)
+	if !effect.IsRewrite() {
+		return false
+	}
+	// A compare-and-set whose result was not recorded fits any state, because it may have been refused.
+	mayBeRefused := c.out == nil && effect.Finds != history.Absent && (m.refusable == nil || !m.refusable(c))
+	return !mayBeRefused
 }
 
 // wasRefused reports whether a completed read, which has this effect, asked the store to write.

@@ -166,6 +166,9 @@ func (e *erased) surveyRange(lo, hi int, values *valueColumns, get func(i int32)
 		}
 		if values != nil {
 			demands, writes := e.model.values(c)
+			if !writes.isSet && v.IsRewrite(i) { // as in tokened.ask
+				writes = demands
+			}
 			values.note(i, demands, writes, v.Read != nil && v.Read[i], c.out != nil)
 		}
 	}

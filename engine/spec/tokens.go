@@ -53,6 +53,9 @@ func (k *tokened) ask(op int32) tokenUse {
 	} else {
 		u.wants, u.writes = k.number(k.model.demands(c)), k.number(k.model.writes(c))
 	}
+	if u.writes < 0 && k.view.IsRewrite(op) { // a model need not say what a read-only operation writes
+		u.writes = u.wants
+	}
 	return u
 }
 

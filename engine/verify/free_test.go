@@ -18,6 +18,9 @@ func TestFree(t *testing.T) {
 	each(t, 2000, func(c *histgen.Case, s *spec.Subject, _ string) {
 		v := s.View
 		free := safe.Free(v)
+		plain := *v // regular puts no rewrite before a read, which does not make the two overlap
+		plain.Rewrite = nil
+		v = &plain
 		v.PendingExpires = 0 // a deadline orders a write, but does not end its overlaps
 		for r := range int32(v.N) {
 			want := false

@@ -100,7 +100,9 @@ func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int3
 		if !ok {
 			return false
 		}
-		past[k] = append(past[k], next)
+		if !v.IsRewrite(x) {
+			past[k] = append(past[k], next)
+		}
 	}
 	return true
 }
@@ -123,7 +125,7 @@ func isWitnessWithReadsAtTheirVersions(t *testing.T, s *spec.Subject, level stri
 			if !v.Read[read] || v.Key[later] != v.Key[read] {
 				continue
 			}
-			if !v.Read[later] {
+			if v.MakesVersion(later) {
 				writes++
 			}
 			if writes >= d.Versions && d.Holds(v, later, read) {

@@ -137,10 +137,6 @@ func (d *draw) mayStayUnknown() bool {
 
 // saysTheSame reports whether two phrasings tell the checker the same, even where the manual leaves the verdict open.
 func (tr trial) saysTheSame(a, b draw) bool {
-	differsInKind := func(o operation) bool { return a.ordersAsWrite(&o, strictly) != b.ordersAsWrite(&o, strictly) }
-	if slices.ContainsFunc(tr.ops, differsInKind) {
-		return false
-	}
 	if a[oracle] == "times" && !a.isPlain(clockError) { // see oracleOrders
 		return a[oracleForm] == b[oracleForm]
 	}

@@ -54,13 +54,13 @@ func (d *draw) pairOf(a, b *operation, how reading) pair {
 		gap -= d.clockErrorOf(a) + d.clockErrorOf(b)
 	}
 	longAgo := gap > stalenessBound || gap == stalenessBound && d[ties] == "precede" && how == strictly
-	bWrites := d.ordersAsWrite(b, how)
+	bWrites := b.isOrderedAsWrite()
 	return pair{
 		realTime: gap > 0 || gap == 0 && d[ties] == "precede",
 		longAgo:  longAgo,
 		session:  d.inOneSession(a, b) && a.call < b.call && !a.pending,
 		sameKey:  a.key() == b.key(),
-		aWrites:  !a.isRead() || bWrites && d.ordersAsWrite(a, how), // a read may miss a write that kept the value
+		aWrites:  !a.isRead() || bWrites && a.isOrderedAsWrite(), // a read may miss a write that kept the value
 		bWrites:  bWrites,
 	}
 }

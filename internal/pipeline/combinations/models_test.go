@@ -103,6 +103,12 @@ func modelInGo[In call](d *draw) pinyon.Model[int, In, history.Value] {
 		m.ReadOnly = func(in In, out *history.Value) bool {
 			return in.timed().action().isRead(out == nil || *out == history.True)
 		}
+		m.Effect = func(in In, out *history.Value) (effect history.Effect) {
+			if a := in.timed().action(); a.f == "cas" && a.expected == a.argument && out != nil && *out == history.True {
+				effect.Change = history.Writes
+			}
+			return effect
+		}
 	}
 	return m
 }

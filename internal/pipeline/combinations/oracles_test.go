@@ -41,24 +41,11 @@ type hinted struct {
 
 func (d *draw) hinted(o *operation) hinted {
 	widening := d.clockErrorOf(o)
-	return hinted{o.number, !d.ordersAsWrite(o, strictly), o.call - widening, o.latest() + widening}
+	return hinted{o.number, !o.isOrderedAsWrite(), o.call - widening, o.latest() + widening}
 }
 
-// ordersAsWrite reports whether o is a write, or a compare-and-set from a value to itself that counts as one. That
-// takes an oracle which numbers every write, and a model which says what the operation stores.
-func (d *draw) ordersAsWrite(o *operation, how reading) bool {
-	if !o.isRead() {
-		return true
-	}
-	if !o.stores() || o.pending || o.number == 0 || !d.meets(builtInModel) && d[modelForm] != "YAML" {
-		return false
-	}
-	if !d.meets(storeOracle) {
-		return !d.isPlain(oracle) && d[oracleForm] == "YAML" // only sortedYAML states idle_writes
-	}
-	n := newNumbering(d, nil, how)
-	return !n.idleKeeps && !n.countsChanges
-}
+// isOrderedAsWrite reports whether o is a write, or a successful compare-and-set from a value to itself.
+func (o *operation) isOrderedAsWrite() bool { return !o.isRead() || o.stores() && !o.pending }
 
 func sortsBefore(a, b hinted) bool {
 	return a.number < b.number || a.number == b.number && !a.isRead && b.isRead

@@ -34,7 +34,7 @@ func TestRewriteAfterAReadOfItsNumber(t *testing.T) {
 	}
 }
 
-// inAllForms returns d with each possible form of its oracle, and of a model that can call a rewrite a read.
+// inAllForms returns d with each possible form of its oracle, and of a model that can tell a rewrite.
 func (d draw) inAllForms() (phrasings []draw) {
 	for _, d[oracleForm] = range dimensions[oracleForm].values {
 		for _, d[modelForm] = range []string{"built in", "YAML", "Go"} {

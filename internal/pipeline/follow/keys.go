@@ -167,7 +167,7 @@ func (s *stream) lastDependentCall(w *window, k *keyState, returned int64) int64
 		if r := w.requestOf(i); r != nil && (i != r.answer || w.callLine(i).isLateRetry) { // a request counts once
 			continue
 		}
-		if w.key(i) == k && w.Outcome(i) == history.OK && !subject.View.Read[x] && w.joinedCall(i) > returned {
+		if w.key(i) == k && w.Outcome(i) == history.OK && subject.View.MakesVersion(int32(x)) && w.joinedCall(i) > returned {
 			laterWriteEnds = append(laterWriteEnds, w.end(i))
 		}
 	}

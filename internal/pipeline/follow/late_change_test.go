@@ -102,6 +102,19 @@ var lateHints = []lateChange{
 		l.load()
 		l.get("k", 0, manyOps-100)
 	}, spec.Violation, spec.Violation, "stale read"},
+	{"a read that misses one write and many rewrites", "kv", pipeline.Options{Level: "bounded-staleness:k=2"}, func(l *eventLog) {
+		l.call("put", "k", "1", "")
+		l.call("put", "k", "2", "")
+		l.repeat(6, func(int) { l.call("cas", "k", "[2,2]", "true") })
+		loadOtherKey(l)
+		l.call("get", "k", "", "1")
+	}, spec.Consistent, spec.Consistent, "holds"},
+	{"a node that gave hints only long before", "kv", pipeline.Options{Oracles: []string{"applied-index"}}, func(l *eventLog) {
+		l.add(`"f":"put","key":"k","in":-1,"node":"n2"`, `"hints":{"index":1}`)
+		l.repeat(manyOps, func(i int) { l.put("k", i, i+1) })
+		l.get("k", manyOps, manyOps+1)
+		l.add(`"f":"get","key":"k","node":"n2"`, `"out":%d`, manyOps)
+	}, spec.Consistent, spec.Consistent, "linearizable"},
 	{"a fresh replica after a load phase", "kv", bounded, func(l *eventLog) {
 		l.load()
 		l.get("k", 0, manyOps-10)

@@ -37,10 +37,10 @@ func NewRegisters(m spec.Machine, v *history.View) *Registers {
 	r := &Registers{Tokens: can.Tokens, avoider: can.Avoider, Appends: can.Appends, Machine: m, Needs: map[int32][]int32{}}
 	r.texts = map[int32]string{}
 	r.Found, r.Written = spec.TokenColumns(can.Tokens, v)
-	if v.Rewrite != nil { // a rewrite is no update
+	if v.Rewrite != nil {
 		r.Written = slices.Clone(r.Written)
-		for x, isRewrite := range v.Rewrite {
-			if isRewrite {
+		for x := range int32(v.N) {
+			if leavesNoTrace(v, x) {
 				r.Written[x] = -1
 			}
 		}

@@ -130,8 +130,11 @@ func (sc *Scope) Precedes(a, b int32) bool {
 	return why != nil && (!sc.arbitrated || !why.Hint || sc.IsOrderedAsWrite(a) && sc.IsOrderedAsWrite(b))
 }
 
-// IsUpdate reports whether x may change the state. A rewrite cannot, so it is never where a value came from.
-func (sc *Scope) IsUpdate(x int32) bool { return sc.IsOrderedAsWrite(x) && !sc.View.IsRewrite(x) }
+// IsUpdate reports whether x may be where a value came from.
+func (sc *Scope) IsUpdate(x int32) bool { return sc.IsOrderedAsWrite(x) && !leavesNoTrace(sc.View, x) }
+
+// leavesNoTrace reports whether x is a rewrite that no read can be known to have seen, since it has no hints.
+func leavesNoTrace(v *history.View, x int32) bool { return v.IsRewrite(x) && !v.Hints.HasAny(x) }
 
 // IsOrderedAsWrite reports whether levels and oracles take x for a write.
 func (sc *Scope) IsOrderedAsWrite(x int32) bool {

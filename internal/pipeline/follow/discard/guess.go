@@ -29,7 +29,7 @@ func (r *register) guessLimit() int {
 	limit := r.prefixLen(r.final)
 	updatesToKeep := 2 * (r.Bound.Versions + 1)
 	for ; limit > 0 && updatesToKeep > 0; limit-- {
-		if x := r.linearized[limit-1]; !r.view.Read[x] && !r.view.Info[x] {
+		if x := r.linearized[limit-1]; r.view.MakesVersion(x) && !r.view.Info[x] {
 			updatesToKeep--
 		}
 	}

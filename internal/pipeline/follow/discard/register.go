@@ -73,7 +73,8 @@ func newRegister(o object) *register {
 		}
 		rank := len(r.updates)
 		addWriter(x, rank)
-		if !r.view.Info[x] {
+		// Under a bound, a read may miss any number of rewrites, so these guard nothing.
+		if !r.view.Info[x] && (r.Bound == nil || r.view.MakesVersion(x)) {
 			r.guardRanks = append(r.guardRanks, int32(rank))
 		}
 		r.updates = append(r.updates, x)
