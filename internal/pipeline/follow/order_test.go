@@ -147,9 +147,13 @@ func TestPendingWriteNeedsAGapAmongDiscardedWrites(t *testing.T) {
 		h.add(100, 105, "put busy 0", index(50)) // this gap is too early
 		h.keepBusy(300, 51)
 		h.keepBusy(5000, 51+farApart+gaps)
-		for i := range pendingWrites { // each is seen in a window of its own
-			h.add(10_000*(i+1), 10_000*(i+1)+5, fmt.Sprintf("get k%d 1", i), applied(50+(2+i)*farApart+gaps))
-			h.keepBusy(10_000*(i+1)+10, 51+(2+i)*farApart+gaps)
+		next := 51 + 2*farApart + gaps
+		for i := range pendingWrites { // each is seen, and then discarded, in a window of its own
+			at := 10_000 * (i + 1)
+			h.add(at, at+5, fmt.Sprintf("get k%d 1", i), applied(next-1))
+			h.add(at+10, at+15, fmt.Sprintf("put k%d 2", i), index(next))
+			h.keepBusy(at+20, next+1)
+			next += 1 + farApart
 		}
 		return h.String()
 	}
