@@ -130,8 +130,12 @@ func faultsRemark(faultsThen, nearest string) string {
 // Verdict returns the verdict of a run whose history has the verdict v: the first that applies of Failed,
 // violation, Crashed, Unavailable, unknown, vacuous and consistent. If that differs from v.Kind, why gives the
 // reason; otherwise why is "". A nil Run has the verdict of its history.
-func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
-	k := v.Kind
+func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) { return r.verdictWith(v.Kind, v.Remarks) }
+
+// BestVerdict is Verdict for a history that passes without any warning.
+func (r *Run) BestVerdict() (verdict Outcome, why string) { return r.verdictWith(spec.Consistent, nil) }
+
+func (r *Run) verdictWith(k spec.Kind, ofHistory spec.Remarks) (verdict Outcome, why string) {
 	if r == nil {
 		return OutcomeOf(k), ""
 	}
@@ -149,7 +153,7 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
 	// A run never asks. What the check of its history would have asked counts as not checked.
 	policy := remark.PolicyOf(r.Require, r.Allow)
 	remarks := r.Remarks
-	for _, w := range v.Remarks {
+	for _, w := range ofHistory {
 		if remark.IsQuestion(w.Weight) {
 			w.Weight = spec.Unchecked
 		}
@@ -157,7 +161,7 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
 			remarks.AddRemarks(w)
 		}
 	}
-	if _, question := policy.Settle(k, new(v.Remarks)); question != nil && k == spec.Violation && failure == nil {
+	if _, question := policy.Settle(k, new(ofHistory)); question != nil && k == spec.Violation && failure == nil {
 		return Unknown, "the violation depends on what a warning says"
 	}
 	settled, _ := policy.Settle(k, &remarks)

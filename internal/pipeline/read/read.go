@@ -10,7 +10,6 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/internal/pipeline/definitions"
@@ -65,7 +64,7 @@ func RefuseFailedRuns(allow []string, paths ...string) error {
 			continue
 		}
 		run.Allow = allow
-		if verdict, why := run.Verdict(&spec.Verdict{Kind: spec.Consistent}); verdict != report.Consistent {
+		if verdict, why := run.BestVerdict(); verdict != report.Consistent {
 			return errs.Malformedf("%s: the run did not pass, whatever its history says (%s); "+
 				"to use only the history, name its file", dir, why)
 		}
