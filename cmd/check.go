@@ -113,7 +113,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringArrayVar(&o.Allow, "allow", nil, cli.AllowHelp)
 	cli.AddChoice(fs, &f.split, "split", "auto",
 		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
-	fs.StringVar(&f.key, "key", "", "check only this key")
+	fs.Var(&cli.Single{Value: &f.key}, "key", "check only this key")
 	cli.AddChoice(fs, &o.Engine, "engine", "auto",
 		"checking algorithm (search skips the fast paths; "+
 			"wing-gong is the baseline search, which knows nothing about the model; brute tries every order)",

@@ -24,6 +24,28 @@ import (
 	"pinyon/internal/pipeline/settings"
 )
 
+// Single is a flag with a string that a second use must not replace, because the user would take both for granted. It
+// implements pflag.Value.
+type Single struct {
+	Value *string
+	isSet bool
+}
+
+func (s *Single) String() string { return *s.Value }
+
+// Type is required by pflag.Value.
+func (s *Single) Type() string { return "string" }
+
+// Set refuses a value other than an earlier one.
+func (s *Single) Set(value string) error {
+	if s.isSet && value != *s.Value {
+		return fmt.Errorf("it was given already, as %q; run the command once for each, or without this flag", *s.Value)
+	}
+	*s.Value = value
+	s.isSet = true
+	return nil
+}
+
 // Choice is a flag that takes one of a few words. It implements pflag.Value.
 type Choice struct {
 	value *string  // the word that was given, or the default
