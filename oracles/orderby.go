@@ -326,6 +326,7 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 	p.noteUnusedNames(r)
 	if missing.lacking > 0 && !o.soft {
 		p.noteGaps(r)
+		p.noteRewritesWithReadHints(r)
 	}
 	p.number(placed, at)
 	for _, i := range placed {
@@ -344,6 +345,17 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 		}
 	}
 	return c
+}
+
+// noteRewritesWithReadHints adds an omission to r if some rewrite has only the hints of a read, which do not place it.
+func (p *places) noteRewritesWithReadHints(r *order.Rules) {
+	hasOnlyReadHints := func(op int32) bool {
+		return p.v.IsRewrite(op) && p.about(op) && !p.has(op) && complete(p.o.read, p.columns[1], op)
+	}
+	if p.v.Rewrite != nil && p.o.read != nil && slices.ContainsFunc(p.v.Positions(), hasOnlyReadHints) {
+		r.Omit("some writes that keep the value, such as a successful cas from 1 to 1, have only the hints of a read; "+
+			"record their positions as %s", inYAML(partNames(p.o.write)))
+	}
 }
 
 // noteUnusedNames adds an unused rule to r if only lists no recorded name, or seems to misspell one. Any other

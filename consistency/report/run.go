@@ -130,7 +130,9 @@ func faultsRemark(faultsThen, nearest string) string {
 // Verdict returns the verdict of a run whose history has the verdict v: the first that applies of Failed,
 // violation, Crashed, Unavailable, unknown, vacuous and consistent. If that differs from v.Kind, why gives the
 // reason; otherwise why is "". A nil Run has the verdict of its history.
-func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) { return r.verdictWith(v.Kind, v.Remarks) }
+func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
+	return r.verdictWith(v.Kind, v.Remarks)
+}
 
 // BestVerdict is Verdict for a history that passes without any warning.
 func (r *Run) BestVerdict() (verdict Outcome, why string) { return r.verdictWith(spec.Consistent, nil) }

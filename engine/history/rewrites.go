@@ -8,12 +8,10 @@ package history
 import "slices"
 
 // IsRewrite reports whether a read-only operation with this effect is a rewrite. A delete that finds no key is none,
-// and neither is an operation that concerns no data. A model may name the value that a refused write would have stored,
-// so Stores counts only if the operation found that value too.
+// and neither is an operation that concerns no data.
 func (e Effect) IsRewrite() bool {
-	storesWhatItFinds := e.Stores != Absent && e.Stores == e.Finds
-	writesUnknownValue := e.Stores == Absent && e.Change == Writes
-	return (storesWhatItFinds || writesUnknownValue) && e.Removal != Removes && !e.Incidental
+	stores := e.Stores != Absent || e.Change == Writes
+	return stores && e.Removal != Removes && !e.Incidental
 }
 
 // IsRewrite reports whether View.Rewrite marks operation i.

@@ -35,16 +35,34 @@ func (m *untyped) effectOf(c call) history.Effect {
 
 // isRewrite reports whether a completed operation, which changes no state, stored the value that it found.
 func (m *untyped) isRewrite(c call) bool {
-	if m.effect == nil && m.values == nil && m.writes == nil {
+	if m.effect == nil && m.values == nil && m.writes == nil && !m.hasUpdatingStep(c) {
 		return false
 	}
 	effect := m.effectOf(c)
-	if !effect.IsRewrite() {
+	// A model without an Effect may name the value that a refused write would have stored.
+	if !effect.IsRewrite() || m.effect == nil && effect.Stores != effect.Finds {
 		return false
 	}
 	// A compare-and-set whose result was not recorded fits any state, because it may have been refused.
 	mayBeRefused := c.out == nil && effect.Finds != history.Absent && (m.refusable == nil || !m.refusable(c))
 	return !mayBeRefused
+}
+
+// spareSteps keeps the lists into which hasUpdatingStep reads, since it is asked about every read-only transaction.
+var spareSteps sync.Pool
+
+// hasUpdatingStep reports whether c is a transaction that writes some cell.
+func (m *untyped) hasUpdatingStep(c call) bool {
+	if !m.cells.Transactions {
+		return false
+	}
+	room, _ := spareSteps.Get().(*[]CellStep)
+	if room == nil {
+		room = new([]CellStep)
+	}
+	defer spareSteps.Put(room)
+	*room, _ = m.cellSteps((*room)[:0], c)
+	return slices.ContainsFunc(*room, func(s CellStep) bool { return s.Kind.Updates() })
 }
 
 // wasRefused reports whether a completed read, which has this effect, asked the store to write.

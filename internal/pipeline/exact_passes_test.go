@@ -215,6 +215,29 @@ func TestAnUpperBoundOfOtherReadsPlacesNoRead(t *testing.T) {
 	}
 }
 
+// The get is stale by its hint, if the two writes that returned long before came after the write that it saw.
+func TestAReadBehindWritesWithoutHintsIsNotPlaced(t *testing.T) {
+	for _, c := range []struct {
+		rows    []string
+		warning string
+	}{
+		{[]string{`40-41 get a 1 "applied":1`}, "1 read matches several writes"},
+		{[]string{`7-8 put a 1 "index":4`, `40-41 get a 1 "applied":4`}, ""},
+	} {
+		o := withOracle("applied-index")
+		o.Level = "max-staleness:20ms"
+		text := timedHistory(plus(c.rows, `1-2 put a 1 "index":1`, "3-4 put a 2 -", "5-6 put a 1 -")...)
+		wantWarning(t, checkText(t, o, text), pinyon.Consistent, c.warning)
+	}
+}
+
+func TestARewriteWithTheHintsOfAReadIsNoPass(t *testing.T) {
+	for hint, warning := range map[string]string{"applied": "have only the hints of a read; record their positions as index", "index": ""} {
+		text := callHistory(`0 put a 1 - "index":1; 1 cas a [1,1] true "` + hint + `":2; 0 get a - 1 "applied":2`)
+		wantWarning(t, checkText(t, modelAndOracle("kv", "applied-index"), text), pinyon.Consistent, warning)
+	}
+}
+
 // Such a function does not say whether a read saw the write with its own number.
 func TestAFunctionWithoutARuleForTiesPlacesTheLastRead(t *testing.T) {
 	o := withSeqOracle(false, hasLowerSeq)

@@ -92,7 +92,7 @@ func warnOfUnusedHints(ctx context.Context, r *decide.Result) {
 	}
 	advice := fmt.Sprintf("To use the hints (%s), name an oracle for them with --oracle; see pinyon help oracles", names)
 	if len(r.Definitions.Oracles) > 0 {
-		advice = fmt.Sprintf("Check that every read has the hints that the oracle needs (the history has %s), "+
+		advice = fmt.Sprintf("Check that every read and write has the hints that the oracle needs (the history has %s), "+
 			"and that they tell the writes of a key apart, also after a delete. A lower bound, as under "+
 			"reads=at-least, cannot do that, so write unique values", names)
 	}

@@ -39,7 +39,44 @@ func PlacedReads(v *history.View, oracle order.Oracle, rules *order.Rules) []boo
 			placed[op] = placed[op] || v.Read[op] && hasHint[op] && isPlaced(op)
 		}
 	}
+	for key, ops := range v.Keys() {
+		unplaceBehindBareWrites(v, oracle, rules, ops, writes[key], placed)
+	}
 	return placed
+}
+
+// unplaceBehindBareWrites clears placed for each of the operations of one key that may have missed a write without
+// hints. No rule can show that. Such a write is harmless only if the read saw one that began after it had returned.
+func unplaceBehindBareWrites(v *history.View, oracle order.Oracle, rules *order.Rules, ops, writes []int32, placed []bool) {
+	isBare := func(write int32) bool {
+		return !slices.ContainsFunc(oracle.Hints, func(name string) bool { return v.Hints[name].Has(write) })
+	}
+	if len(oracle.Hints) == 0 || !slices.ContainsFunc(writes, isBare) {
+		return
+	}
+	bare := algo.Filter(writes, isBare)
+	returnedBefore := func(list []int32, time int64) []int32 {
+		return list[:sort.Search(len(list), func(i int) bool { return v.Ret[list[i]] >= time })]
+	}
+	for _, read := range ops {
+		missable := returnedBefore(bare, v.Call[read])
+		if !placed[read] || len(missable) == 0 {
+			continue
+		}
+		bareEnd := v.Ret[missable[len(missable)-1]]
+		isSeenAfterBare := func(write int32) bool {
+			return v.Call[write] > bareEnd && slices.ContainsFunc(rules.Hard, func(s order.Source) bool {
+				return !s.RepeatsRealTime() && (s.Precedes(write, read) || s.Function() != nil && s.Function().Precedes(write, read))
+			})
+		}
+		// A sort order puts the first writes after the bare one before the read, and a hint that names a write one of
+		// the last. To ask about those in between would take quadratic time.
+		const few = 64
+		later := writes[len(returnedBefore(writes, bareEnd)):]
+		untilRead := len(returnedBefore(later, v.Call[read]))
+		placed[read] = slices.ContainsFunc(later[:min(few, len(later))], isSeenAfterBare) ||
+			slices.ContainsFunc(later[max(0, untilRead-few):min(untilRead+few, len(later))], isSeenAfterBare)
+	}
 }
 
 // completedWrites returns for each key the writes that a read can miss, in the order of their returns.

@@ -18,3 +18,10 @@
   new: 'if true {'
   test: TestALowerBoundPlacesNoStaleRead
   package: internal/pipeline
+
+- rule: A read that may have missed a write without hints is not placed.
+  file: placed_reads.go
+  old: 'if len(oracle.Hints) == 0 || '
+  new: 'if true || '
+  test: TestAReadBehindWritesWithoutHintsIsNotPlaced
+  package: internal/pipeline
