@@ -7,9 +7,11 @@
 //
 // # How it works
 //
-// Unless a late replica explains all results, it reduces the history to a core: a small part of it that is a violation
-// by itself. It then tries patterns on the core in a fixed order, such as a value that nobody wrote, or one that had
-// been overwritten.
+// If hints sort the operations, it replays them, and finds the single changes with which all results fit.
+//
+// Otherwise, unless a late replica explains all results, it reduces the history to a core: a small part of it that is a
+// violation by itself. It then tries patterns on the core in a fixed order, such as a value that nobody wrote, or one
+// that had been overwritten.
 //
 // The patterns cannot know what the operations of a custom model do, and the states of a core are not the real ones.
 // So such a model gets the [Facts] of the whole history instead, and each [Cause] that a test confirms.

@@ -37,13 +37,11 @@ type explanations struct {
 	extending     sync.Once
 	extentIsByKey bool // it was made from one explanation for each key
 
-	// The same history without its oracles, and the parts of its verdict; see verdictWithoutHints.
-	unhinted       *anomaly.Case
-	unhintedParts  []spec.Part
-	needsHints     bool                     // the check without hints was refused
-	ofUnhinted     []*anomaly.Anomaly       // the explanations that unhinted has made
-	secondProblems map[*spec.Part][]string  // the advice from explainWithoutHints
-	hintRoles      map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
+	// The parts of the verdict on the same history without its oracles; see verdictWithoutHints.
+	triedUnhinted bool
+	unhintedParts []spec.Part
+	needsHints    bool                     // the check without hints was refused
+	hintRoles     map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
 
 	unhintedSubject *spec.Subject // Input.UnhintedSubject
 }
@@ -65,8 +63,7 @@ func (in *Input) explanations() *explanations {
 		}
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
 			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
-			secondProblems: map[*spec.Part][]string{},
-			left:           in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+			left: in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
 	}
 	return in.explained
 }
@@ -125,13 +122,7 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 			if a.Name == anomaly.HintsConflict && p.Proof != nil && p.Proof.AgainstValues {
 				a.Title = "hints contradict " + theValues
 			}
-			// A stream discards operations by their hints, so the rest proves nothing without them.
-			if blamesHints(a) && !in.Stream.isPartial() {
-				var secondProblem []string
-				a, secondProblem = x.explainWithoutHints(ctx, p, a)
-				x.secondProblems[p] = in.reworded(secondProblem)
-			}
-			a.Advice = append(in.reworded(a.Advice), x.secondProblems[p]...)
+			a.Advice = in.reworded(a.Advice)
 			x.byPart[p] = a
 		}
 	})

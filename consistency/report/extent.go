@@ -47,7 +47,7 @@ func (in *Input) findExtent(a *anomaly.Anomaly, hasFaults bool) (extent *anomaly
 	x := in.explanations()
 	x.spend(in.Context, func(ctx context.Context) {
 		if !blamesHints(a) {
-			extent = x.caseOf(a).StaleExtent(ctx, a)
+			extent = x.of.StaleExtent(ctx, a)
 		}
 		if extent != nil {
 			return
@@ -56,7 +56,7 @@ func (in *Input) findExtent(a *anomaly.Anomaly, hasFaults bool) (extent *anomaly
 		if census == nil && hasFaults && in.Subject.View.N <= extentTransactions {
 			// The error says that these are not transactions at an isolation level.
 			census, _ = consistency.CountAnomalies(ctx, in.Subject, x.of.Level, consistency.Options{
-				Oracles: x.caseOf(a).Oracles, MaxStates: extentStates, Timeout: -1, Workers: 1, Mute: true,
+				Oracles: x.of.Oracles, MaxStates: extentStates, Timeout: -1, Workers: 1, Mute: true,
 			})
 		}
 		if census != nil {
@@ -82,7 +82,7 @@ func (in *Input) ReadAges() (ages []consistency.Age) {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, func(ctx context.Context) { ages = x.caseOf(a).ReadAges(ctx) })
+	x.spend(in.Context, func(ctx context.Context) { ages = x.of.ReadAges(ctx) })
 	return ages
 }
 

@@ -41,7 +41,7 @@ func (x *explanations) hintRole(ctx context.Context, p *spec.Part, a *anomaly.An
 	verdict := spec.Unknown
 	// A stream discards operations by their hints, so the rest proves nothing without them.
 	if !partial {
-		verdict, _ = x.verdictWithoutHints(ctx, p)
+		verdict = x.verdictWithoutHints(ctx, p)
 	}
 	role := &hintRole{WithoutHints: verdict.String(), needsHints: x.needsHints}
 	citesHints := blamesHints(a) ||

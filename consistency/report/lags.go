@@ -281,18 +281,19 @@ func (m Staleness) sentencesOnEstimates() []string {
 		", so the true lag there may be smaller. Any other node lagged by at least " + itsMax}
 }
 
-// compareHintsWithValues says how many stale reads the values alone show, and how many more the hints do.
+// compareHintsWithValues says how many stale reads the values alone show, and how many more the hints do. It speaks only
+// of the table, which takes each read on its own. A check without hints may find more.
 func (m Staleness) compareHintsWithValues() string {
 	byValues := m.staleReads(m.ByValues)
-	s := "Without hints, Pinyon finds " + byValues
+	s := "Without hints, the table would show " + byValues
 	if m.Oracles != nil && m.ByValues.Reads == 0 { // values alone identify no write, so there is nothing to compare
-		s = "With hints (oracle " + phrase.And(m.Oracles) + "), Pinyon finds " + m.staleReads(m.Key.Total)
+		s = "With hints (oracle " + phrase.And(m.Oracles) + "), the table shows " + m.staleReads(m.Key.Total)
 	} else if m.Oracles != nil {
 		byHints := m.staleReads(m.Key.Total)
 		if byHints == byValues {
 			byHints = "the same"
 		}
-		s += ". With hints (oracle " + phrase.And(m.Oracles) + "), it finds " + byHints
+		s += ". With hints (oracle " + phrase.And(m.Oracles) + "), it shows " + byHints
 	}
 	if m.Replica == nil {
 		return s + "."

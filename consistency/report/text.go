@@ -160,12 +160,8 @@ func (t *text) violation(p *spec.Part) {
 			t.wrapped("  ", l)
 		}
 	}
-	// A second problem is often about operations that are not drawn, and the user needs only one violation to act on.
-	secondProblem := t.in.secondProblem(p)
 	for _, s := range sentences(a) {
-		if t.o.Verbose || !slices.Contains(secondProblem, s) {
-			t.wrapped("  ", s)
-		}
+		t.wrapped("  ", s)
 	}
 	if t.o.Verbose && a.Tried != "" {
 		t.wrapped("  ", a.Tried)

@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -63,11 +62,15 @@ func TestValueThatContradictsHintsIsNotBlamedOnTheBound(t *testing.T) {
 {"process":0,"f":"put","key":"x","in":2,"invoke":2,"return":3,"outcome":"ok","hints":{"index":2}}
 {"process":1,"f":"get","key":"x","out":1,"invoke":4,"return":5,"outcome":"ok","hints":{"applied":3}}
 `
-	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{
-		MaxStaleness: "200ms", Oracles: []string{"applied-index"}, Stdin: strings.NewReader(text),
-	})
-	if err != nil || !strings.Contains(r.String(), "stale read, older than its own hints say") {
-		t.Error(r, err)
+	for oracle, title := range map[string]string{
+		"applied-index": "value and hint disagree", "applied-index:reads=at-least": "stale read, older than its own hints say",
+	} {
+		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{
+			MaxStaleness: "200ms", Oracles: []string{oracle}, Stdin: strings.NewReader(text),
+		})
+		if err != nil || !strings.Contains(r.String(), title) {
+			t.Error(r, err)
+		}
 	}
 }
 
@@ -130,26 +133,10 @@ func TestGivenInitialValueIsNotQuestioned(t *testing.T) {
 	}
 }
 
-// The hints of key a contradict real time, and key b has a stale read that needs no hints.
-func TestViolationWithoutHintsLeads(t *testing.T) {
-	const contradiction = "0 put@a 1 revision~3; 1 put@a 2 revision~2"
-	r, a := plant(t, "kv linearizable etcd: "+contradiction+
-		"; 0 put@b 1 revision~4; 0 put@b 2 revision~5; 2 get@b =1 revision~5")
-	mentions := func(advice string) bool {
-		return strings.Contains(advice, "hints contradict real time (line 2, line 3)")
-	}
-	if a.Name != anomaly.StaleRead || a.Key != "b" || !slices.ContainsFunc(a.Advice, mentions) {
-		t.Error(r)
-	}
-	if r, a := plant(t, "kv linearizable etcd: "+contradiction); a.Name != anomaly.HintsAgainstTime {
-		t.Error(r)
-	}
-}
-
-// The same, with an oracle that orders each key alone, so that each key is a violation of its own.
-func TestKeyThatFailsWithoutHintsLeads(t *testing.T) {
+// On key a, only hints and times disagree. Key b has a stale read.
+func TestKeyWithAWrongResultLeads(t *testing.T) {
 	r, a := plant(t, "kv linearizable key-version: 0 put@a 1 version~3; 1 put@a 2 version~2"+
-		"; 0 put@b 1 version~2; 0 put@b 2 version~1; 2 get@b =1 version~2")
+		"; 0 put@b 1 version~1; 0 put@b 2 version~2; 2 get@b =1 version~1")
 	if len(r.Report.Verdict.Parts) != 2 || a.Name != anomaly.StaleRead || a.Key != "b" {
 		t.Error(r)
 	}

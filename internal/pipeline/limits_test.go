@@ -92,7 +92,7 @@ func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
 		o := []pinyon.Options{withOracle(store.oracle), {MaxStaleness: "1"}, {Staleness: true}}[random.IntN(3)]
 		wantIndependenceOfWording(t, o, text)
 	})
-	// The text leaves out a second problem with the hints, and rewords the news of a weaker level beside another key.
+	// The text says what the hints contradict, and rewords the news of a weaker level beside another key.
 	wantIndependenceOfWording(t, withOracle("etcd"),
 		timedHistory(`1-2 put a 1 "revision":3`, `3-4 put a 2 "revision":2`, `5-6 get a 1 "revision":3`))
 	wantIndependenceOfWording(t, pinyon.Options{}, `{"pinyon":"history","version":1,"model":"kv"}

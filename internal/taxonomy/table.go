@@ -110,7 +110,7 @@ var Table = []Kind{
 	{Name: HintsAgainstOwn, Breaks: "sequential",
 		Meaning: "The hints reverse two operations of one client."},
 	{Name: HintsAgainstValue, Breaks: AnyLevel,
-		Meaning: "A read's hint is beyond the bound on staleness, but its value is not the one at that hint."},
+		Meaning: "A read's value is not the one at the position of its hint."},
 	{Name: "revision goes back", Breaks: "linearizable",
 		Meaning: "A write started from a revision (or version, or tail) below one that the store had already reached."},
 	{Name: "revision skipped", Breaks: "linearizable",

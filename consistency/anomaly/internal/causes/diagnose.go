@@ -45,6 +45,8 @@ type diagnosis struct {
 	isOpaque bool
 	// timeline has the calls on all keys, if the pool is a part of a service. Otherwise it is nil.
 	timeline *keyed.Timeline
+	// singleChanges has the causes that a replay along the hints has found.
+	singleChanges repair.Causes
 }
 
 // model is the Machine that a diagnosis steps, as repair.Problem describes it.
@@ -56,6 +58,14 @@ type model struct {
 	own  spec.Machine
 	keys repair.Keys // nil unless machine is that of a part
 }
+
+// method is how a diagnosis finds its longest order.
+type method uint8
+
+const (
+	searches method = iota
+	followsHints
+)
 
 // IsCustom reports whether the model belongs to no known family, and does not name its own anomalies.
 func IsCustom(e *cores.Explorer) bool {
@@ -74,9 +84,12 @@ func SuitsPatterns(e *cores.Explorer) bool {
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
 // start is an order to begin with, in positions of the Subject's View. modelOf makes the model of the pool.
-func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
+func newDiagnosis(e *cores.Explorer, start []int32, work int64, how method, modelOf func() model) *diagnosis {
 	isOneObject := algo.All(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
-	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
+	// A read that may see an old version stands at that version in the order of the hints.
+	_, isOnlyBound := e.Case.Level.StalenessBound()
+	placesOldReads := how == followsHints && (isOnlyBound || e.Case.Level.PlacesReadsByHints(e.View, e.Case.Oracles))
+	if !e.SeesLatest && !placesOldReads || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
 		return nil
 	}
 	m := modelOf()
@@ -96,17 +109,17 @@ func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() m
 		ResultText: func(x int32) string {
 			return strings.TrimPrefix(e.Subject.ShownText(e.Pool[x]), scope.TextOf(e.Subject, e.Pool[x], true))
 		},
-		Start:    inPool(e, start),
-		Work:     work,
-		StepWork: e.Subject.StepWork(),
+		Start:        inPool(e, start),
+		FollowsHints: how == followsHints,
+		Work:         work,
+		StepWork:     e.Subject.StepWork(),
 		// The diagnosis has a limit of its own under MaxWork, so that it cannot discard the story that it is for.
-		Charge:  e.Case.Budget.Charge,
-		Stopped: e.Case.Budget.Stopped,
+		Budget: e.Case.Budget,
 	}
 	if p.IsProgram && e.Case.MaxWork == 0 { // only there do the steps dominate the time of the verdict
 		p.WorkPerStep = 2
 	}
-	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
+	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 && !p.FollowsHints { // the solver for sums, for one, gives no order
 		p.StepsPerResult = 20
 		p.Start = orderWithoutSuspect(e)
 		p.LikelyPlace = order.Places(p.Start, view.N)
@@ -221,13 +234,13 @@ func Diagnose(e *cores.Explorer) (s *story.Story) {
 		return nil
 	}
 	e.HasDiagnosed = true
-	withDiagnosis(e, diagnosisWork(e), func(d *diagnosis) { s = d.story() })
+	withDiagnosis(e, diagnosisWork(e), searches, func(d *diagnosis) { s = d.story() })
 	return s
 }
 
 // withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the
 // violation.
-func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
+func withDiagnosis(e *cores.Explorer, work int64, how method, use func(*diagnosis)) {
 	if e.Subject.OnDemand { // StoryOfKeys diagnoses a part of it instead
 		return
 	}
@@ -236,8 +249,11 @@ func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
 		start = e.Part.Explain.Prefix
 	}
 	spec.Speculate(func() {
-		d := newDiagnosis(e, start, work, func() model { return editableModel(e) })
-		if d != nil && d.showsViolation() {
+		d := newDiagnosis(e, start, work, how, func() model { return editableModel(e) })
+		if d != nil && how == followsHints && len(d.Refused) > 0 {
+			d.singleChanges = d.SingleChanges()
+		}
+		if d != nil && (d.singleChanges.Fits != nil || d.showsViolation()) {
 			e.Case.Diagnoses++
 			use(d)
 		}
@@ -311,6 +327,9 @@ func (d *diagnosis) story() *story.Story {
 	causes, doubt := d.findCauses(focus.isRelevantTo)
 	blamed := d.blamedBy(causes.Fits)
 	rival := d.refusalOverlaps()
+	if d.FollowsHints { // the hints say which of the two came first
+		rival = -1
+	}
 	if rival >= 0 {
 		blamed = append(blamed, rival)
 	}
@@ -325,13 +344,12 @@ func (d *diagnosis) story() *story.Story {
 	e.Core = d.prefix(s.Ops)
 	d.chooseCitations(s.Ops)
 	s.LinkInOrder()
-	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == s.Culprit }))
+	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool {
+		return l.To == s.Culprit || d.FollowsHints && slices.Contains(blamed, opset.IndexOf(e.Pool, l.To))
+	}))
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)
 	d.conclude(s, causes, doubt)
-	if doubt == "" {
-		s.Context = append(s.Context, d.sayFreePositions())
-	}
 	// Without keys, nothing tells which failed calls bear on the culprit. So they are cited only for want of a name.
 	if doubt == "" && s.Name == taxonomy.Impossible {
 		s.Advice = append(s.Advice, d.sayFailedWrites(d.failedWrites(), causes.Fits))
@@ -345,7 +363,9 @@ func (d *diagnosis) story() *story.Story {
 func (d *diagnosis) findCauses(isRelevant func(int32, repair.Step) bool) (causes repair.Causes, doubt string) {
 	doubt = d.doubtAboutMissingResults(false)
 	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
-	causes = d.Causes(isRelevant)
+	if causes = d.singleChanges; causes.Fits == nil {     // the bug may have struck several times, or be of another kind
+		causes = d.Causes(isRelevant)
+	}
 	if slices.ContainsFunc(causes.Fits, explainsState) {
 		doubt = doubtDespiteCause
 	}
@@ -422,7 +442,7 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 // FittingCauses returns the hypotheses that lead after a short search.
 func FittingCauses(e *cores.Explorer) (fits []repair.Fit) {
 	const workPerOp, mostWork = 7500, 1_250_000
-	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), func(d *diagnosis) {
+	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), searches, func(d *diagnosis) {
 		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
 	})
 	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.

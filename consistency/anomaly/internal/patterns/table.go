@@ -16,6 +16,8 @@ import (
 	"pinyon/consistency/anomaly/internal/staleness"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/transactions"
+	"pinyon/engine"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -40,8 +42,10 @@ type pattern struct {
 type stage uint8
 
 const (
+	// sorted is for a history whose hints sort its operations. Its story is not revised.
+	sorted stage = iota
 	// promised is for telling which of the promises of a level was broken, with any model.
-	promised stage = iota
+	promised
 	// costly is for a verdict whose cores would be too costly to check.
 	costly
 	// proved is for evidence that needs no search for a core.
@@ -62,11 +66,12 @@ const (
 
 // table has the patterns in the order in which they are tried.
 var table = []pattern{
+	{name: "replay along the hints", stage: sorted, when: isByResults, tell: causes.AlongHints},
+
 	{name: "broken guarantee", stage: promised, when: mayBeAboutSessions, tell: staleness.BrokenGuarantee},
 
 	{name: "late replica", stage: costly, when: needsLateReads, tell: staleness.LateReplica},
-	{name: "expired write", stage: costly, when: restsOnExpiry, tell: causes.WithoutPatterns},
-	{name: "end of the log", stage: costly, tell: causes.AlongLog},
+	{name: "no small core", stage: costly, when: hasNoSmallCore, tell: causes.WithoutPatterns},
 
 	{name: "wrong position", stage: proved, tell: proofs.WrongPosition},
 	{name: "beyond the level's bound", stage: proved, tell: staleness.Finding},
@@ -132,26 +137,31 @@ func diagnoseCustom(e *cores.Explorer) *story.Story {
 	return causes.Diagnose(e)
 }
 
+// hasNoSmallCore reports whether each check of a part of the history would cost at least as much as the verdict did.
+func hasNoSmallCore(e *cores.Explorer) bool {
+	return restsOnExpiry(e) || e.ReliesOnHints && e.Part.Engine == engine.WalkEngine && !hasFinding(e)
+}
+
 // restsOnExpiry reports whether the violation needs the limit on pending writes. Other patterns know nothing of that
-// limit, and each of their checks would cost as much as the verdict did.
+// limit.
 func restsOnExpiry(e *cores.Explorer) bool {
 	p := e.Part
 	return p.Explain != nil && p.Explain.Configurations != nil && e.Stuck >= 0 && !p.NeedsNoExpiry
 }
 
+func isBeyondBound(e *cores.Explorer) bool { return hasFinding(e) && e.Proof.Finding.Lag != nil }
+
 // mayBeAboutSessions is false if the engine has found a read beyond the bound, or hints that contradict each other.
 func mayBeAboutSessions(e *cores.Explorer) bool {
-	isBeyondBound := hasFinding(e) && e.Proof.Finding.Lag != nil
-	return !isBeyondBound && e.Proof.Kind != spec.ProofHints
+	return !isBeyondBound(e) && e.Proof.Kind != spec.ProofHints
 }
 
 // needsLateReads reports whether it takes a check with late reads to recognize a late replica. Other patterns do that
-// more cheaply for a register, and by hints under a bound. They also have more precise names for the anomalies of
+// more cheaply for a register, and by hints. They also have more precise names for the anomalies of
 // locks, containers and caches, and at levels whose writes need not follow real time.
 func needsLateReads(e *cores.Explorer) bool {
-	bound, _ := e.Case.Level.StalenessBound()
 	switch {
-	case e.IsUnexamined, hasFinding(e), isByOrder(e) && bound != nil:
+	case e.IsUnexamined, hasFinding(e), isByOrder(e):
 		return false
 	case restsOnExpiry(e), hasUnknownOperations(e):
 		return true
@@ -164,6 +174,14 @@ func needsLateReads(e *cores.Explorer) bool {
 // isStuckInService reports whether the model has keys on demand, and the engine has a legal order that ends too early.
 func isStuckInService(e *cores.Explorer) bool {
 	return e.Subject.OnDemand && e.Stuck >= 0 && !e.IsUnexamined && !isByOrder(e)
+}
+
+// isByResults reports whether it takes results to show the violation, and not only hints and times.
+func isByResults(e *cores.Explorer) bool {
+	if len(e.Findings) > 0 {
+		return algo.All(e.Findings, func(f order.Finding) bool { return f.Anomaly == taxonomy.Disagreement })
+	}
+	return !isByOrder(e) && !isBeyondBound(e)
 }
 
 func isByValues(e *cores.Explorer) bool { return !hasFinding(e) && !isByOrder(e) }

@@ -17,11 +17,14 @@ import (
 
 // Tell returns the story of a violation. The story's own Explorer has the core that goes with it.
 func Tell(e *cores.Explorer) *story.Story {
+	if s := sorted.try(e, nil); s != nil {
+		return s
+	}
 	unreduced := e.Fork()
 	return whole.try(unreduced, firstStory(e))
 }
 
-// firstStory tries all stages but the last.
+// firstStory tries the stages between the first and the last.
 func firstStory(e *cores.Explorer) *story.Story {
 	if s := promised.try(e, nil); s != nil {
 		return s

@@ -48,12 +48,12 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 		client, s.Ref(earlier), position(earlier), s.Ref(read), position(read))}
 	switch missed := f.Ops[0]; {
 	case missed != earlier:
-		s.Conclusion = fmt.Sprintf("So %s missed %s at %s, which its client had already seen.",
+		s.Conclusion = fmt.Sprintf("So by its hint, %s missed %s at %s, which its client had already seen.",
 			s.Ref(read), s.Ref(missed), position(missed))
 	case e.View.Read[earlier]:
-		s.Conclusion = fmt.Sprintf("So %s saw an older state than its client had already seen.", s.Ref(read))
+		s.Conclusion = fmt.Sprintf("So by its hint, %s saw an older state than its client had already seen.", s.Ref(read))
 	default:
-		s.Conclusion = fmt.Sprintf("So %s saw a state from before its client's own write.", s.Ref(read))
+		s.Conclusion = fmt.Sprintf("So by its hint, %s saw a state from before its client's own write.", s.Ref(read))
 	}
 	back := story.Closing(read, f.Ops[0], fmt.Sprintf("but %s has %s, and %s has %s",
 		wording.FromName, position(read), wording.ToName, position(f.Ops[0])))

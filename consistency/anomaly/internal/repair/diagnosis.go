@@ -5,8 +5,10 @@ package repair
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -29,6 +31,8 @@ type Problem struct {
 	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
+	// FollowsHints says that hints sort the completed writes, so that a replay along them finds the order; see replay.go.
+	FollowsHints bool
 	// LikelyPlace has, by operation, its place in an order that fits the results beyond the dead end, or -1. It may be nil.
 	LikelyPlace []int32
 	// StepsPerResult is what New may spend, beyond Work, for each result by which it lengthens Start.
@@ -39,11 +43,11 @@ type Problem struct {
 	// Work is what may still be spent, in the units of a budget.Meter. New adds WorkPerStep times the work of one
 	// step for each operation of Start, since the verdict took at least one step for each.
 	Work, WorkPerStep int64
-	// StepWork is the work of one step of the model in a small state. Charge is told of all work.
+	// StepWork is the work of one step of the model in a small state.
 	StepWork int64
-	Charge   func(work int64)
-	// Stopped ends the searches, whatever Work is left. What they have found by then still counts.
-	Stopped func() bool
+	// Budget is charged with all work. If it stops, the searches end, whatever Work is left. What they have found by then
+	// still counts.
+	budget.Budget
 }
 
 // Keys says where a race can strike, and what a step costs, in an object that consists of keys.
@@ -84,6 +88,7 @@ type Diagnosis struct {
 	log       *order.Log // may be nil
 	completed int32      // how many operations
 	pending   []int32    // those that may write, sorted by their calls
+	linear    []int32    // with FollowsHints, the completed operations in some order that obeys hard order
 
 	tryer     spec.Tryer
 	branching spec.Nondeterministic // nil if the Machine is deterministic
@@ -117,7 +122,7 @@ func (s Step) Changes() bool { return s.Before != s.After }
 // maxStateBytes limits the memory for the states of the longest order.
 const maxStateBytes = 512 << 20
 
-// New finds the longest order. It returns nil if it is stopped first.
+// New finds the longest order. It returns nil if it is stopped first, or if there is no order to replay.
 func New(p Problem) *Diagnosis {
 	v := p.Rules.View
 	graph := order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.Stopped)
@@ -127,9 +132,14 @@ func New(p Problem) *Diagnosis {
 	d := &Diagnosis{Problem: p, view: v, cache: map[spec.Move][]int32{}, accepted: make([]bool, v.N)}
 	d.tryer = spec.Trying(p.Machine)
 	d.branching = spec.CapabilitiesOf(p.Machine).Nondeterministic
-	if len(p.Rules.Logs) > 0 {
-		d.log = &p.Rules.Logs[0]
+	if p.FollowsHints {
+		d.Rules = withBindingGaps(p.Rules)
+		var isAcyclic bool
+		if d.linear, isAcyclic = graph.Linear(); !isAcyclic {
+			return nil
+		}
 	}
+	d.log = walk.LogOf(d.Rules)
 	d.edits = map[edit][]outcome{}
 	d.timesOf = map[string]times{}
 	d.resultBits = map[string]int{}
@@ -145,6 +155,9 @@ func New(p Problem) *Diagnosis {
 		return nil
 	}
 	d.estimateStepWork(d.State())
+	if p.FollowsHints && !d.replayToDeadEnd() {
+		return nil
+	}
 	d.Work += p.WorkPerStep * d.stepWork * int64(len(d.Steps))
 	work := d.Work
 	d.lengthen()

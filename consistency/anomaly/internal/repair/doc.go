@@ -3,8 +3,10 @@
 // [New] starts from the longest legal order of the whole history, in which every completed operation has its recorded
 // result. That gives the facts: the states, and the operations that cannot come next.
 //
-// [Diagnosis.Causes] then tests hypotheses. A bug is in the code, so it strikes again and again. A [Hypothesis] is
-// therefore a kind of fault and the name of an operation, such as "topup is sometimes lost". Its search lets any call of
+// If hints sort the operations, [Diagnosis.SingleChanges] replays them with one fault at a time (replay.go).
+//
+// Otherwise [Diagnosis.Causes] tests hypotheses. A bug is in the code, so it strikes again and again. A [Hypothesis]
+// is therefore a kind of fault and the name of an operation, such as "topup is sometimes lost". Its search lets any call of
 // that name have the fault, and goes on through the history. So each [Fit] comes with an order as its evidence. The
 // search is incomplete: it can miss a cause, but cannot report one that does not fit.
 //

@@ -14,22 +14,27 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// AgainstOwnHint revises the story of a read that its hint shows to be stale, if its value does not fit that hint.
+// AgainstOwnHint revises the story of a read that its hint shows to be too old, if its value does not fit that hint.
 // The read may have returned the newest value, so the lag of the hint would be a false explanation.
 func AgainstOwnHint(s *story.Story) *story.Story {
 	e, x := s.Explorer.Fork(), s.Culprit
-	if s.Name != taxonomy.StaleRead || x < 0 {
+	if s.Name != taxonomy.StaleRead && s.Name != taxonomy.SessionBroken || x < 0 {
 		return nil
 	}
 	isHintedLater := func(w int32) bool {
 		why := e.Reason(x, w)
 		return e.IsUpdate(w) && why != nil && why.Hint
 	}
-	missed := slices.IndexFunc(s.Ops, isHintedLater)
+	writes := slices.Concat(s.Ops, e.Updates[e.View.Key[x]]) // one that is drawn already is the better example
+	missed := slices.IndexFunc(writes, isHintedLater)
 	if missed < 0 {
 		return nil
 	}
-	later := s.Ops[missed]
+	// If a result depends on all earlier writes, the other reads make a pass far easier to find.
+	if e.Registers == nil && cores.Allowed(e.CheckBrieflyAt(anyLag, cores.Core{Ops: e.Pool})) {
+		return nil
+	}
+	later := writes[missed]
 	seeds := []int32{x, later}
 	if e.Registers != nil && e.Registers.Found[x] >= 0 {
 		// A closure may leave out writes of the value that are too old for the bound, but any of them may fit the hint.
@@ -51,8 +56,8 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 		seeds = append(seeds, reads[:min(len(reads), 1)]...)
 	}
 	tested := e.Closure(seeds)
-	if e.CheckAt(anyLag, tested).Kind != spec.Violation ||
-		!cores.Allowed(e.CheckAt(anyLag, cores.Core{Ops: opset.Without(tested.Ops, []int32{x})})) {
+	if e.CheckBrieflyAt(anyLag, tested).Kind != spec.Violation ||
+		!cores.Allowed(e.CheckBrieflyAt(anyLag, cores.Core{Ops: opset.Without(tested.Ops, []int32{x})})) {
 		return nil
 	}
 	e.Core = e.Closure([]int32{x, later})

@@ -114,10 +114,12 @@ func NoteHintContradiction(s *story.Story, path []story.Link) {
 		return
 	}
 	s.Detail = "older than its own hints say"
-	s.Advice = append(s.Advice, "No staleness bound allows this, because the value contradicts the read's own hints. "+
-		"If the client fetches the hint and the value in separate requests, "+
-		"the replica may have advanced between the two.")
+	s.Advice = append(s.Advice, OlderThanItsHints)
 }
+
+// OlderThanItsHints is the advice for a read whose value is older than its hints say, at a level that allows some lag.
+const OlderThanItsHints = "No staleness bound allows this, because the value contradicts the read's own hints. " +
+	"If the client fetches the hint and the value in separate requests, the replica may have advanced between the two."
 
 // Finding returns the story of a stale read that the engine's strategy for MaxStaleness has reported as a
 // finding, or nil. If the finding has a Lag, the proof lists the read first and the missed writes last. Otherwise
@@ -178,7 +180,7 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 		return s
 	}
 	for _, x := range opset.Last(algo.Filter(e.Core.Seeds, func(x int32) bool { return e.View.Read[x] }), cores.MaxOps) {
-		if stale := staleByOrder(e, x, *bound); stale != nil {
+		if stale := staleByOrder(e, x, bound); stale != nil {
 			return stale
 		}
 	}
@@ -197,25 +199,35 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 	return s
 }
 
-// StaleCycle takes a cycle of hard order. If the level is MaxStaleness and a link of real time leads to a read, it
-// returns the story of a stale read, since at that level only the bound puts a write before a read in real time.
-// Otherwise it returns nil.
+// StaleCycle returns the story of a stale read if a cycle of hard order shows one, and otherwise nil. It does if real
+// time leads to a read, and hints lead on from there. Under MaxStaleness it takes no hints, since only the bound puts
+// a write before a read in real time.
 func StaleCycle(e *cores.Explorer, cycle []story.Link) *story.Story {
-	bound, exact := e.Case.Level.StalenessBound()
-	i := slices.IndexFunc(cycle, func(l story.Link) bool { return exact && l.Source == scope.RealTime && e.View.Read[l.To] })
+	_, isOnlyBound := e.Case.Level.StalenessBound()
+	i := slices.IndexFunc(cycle, func(l story.Link) bool {
+		leadsOnByHints := func(next story.Link) bool { return next.From == l.To && next.Source == scope.Hinted }
+		return l.Source == scope.RealTime && !e.IsOrderedAsWrite(l.To) &&
+			(isOnlyBound || slices.ContainsFunc(cycle, leadsOnByHints))
+	})
 	if i < 0 {
 		return nil
 	}
-	boundWrite := cycle[i].From
 	x := cycle[i].To
-	if s := staleByOrder(e, x, *bound); s != nil {
+	bound := BoundOf(e, x)
+	if s := staleByOrder(e, x, bound); s != nil {
+		return s
+	}
+	if bound == nil {
+		s := story.TellCycle(e, taxonomy.StaleRead, slices.Concat(cycle[i:], cycle[:i]))
+		s.Culprit = x
+		s.Detail = s.NodeWas() + "behind an earlier reply"
 		return s
 	}
 	// The cycle is rotated to start at the read, so that the link of real time closes it.
 	s := story.TellCycle(e, taxonomy.StaleRead, slices.Concat(cycle[i+1:], cycle[:i+1]))
-	setStaleInEveryOrder(s, *bound)
 	s.Culprit = x
-	s.Bound.After = boundWrite
+	setStaleInEveryOrder(s, *bound)
+	s.Bound.After = cycle[i].From
 	s.Bound.Wait = int64(bound.Time)
 	s.Bound.Label = wording.ExactDuration(bound.Time)
 	return s
@@ -223,8 +235,8 @@ func StaleCycle(e *cores.Explorer, cycle []story.Link) *story.Story {
 
 // staleByOrder looks at the writes that returned before the read x was called, but that hard order puts after x.
 // If they are more, or older, than the bound allows, it returns the story of that stale read. Otherwise it returns
-// nil.
-func staleByOrder(e *cores.Explorer, x int32, bound history.Lag) *story.Story {
+// nil. Without a bound, x may miss no write that the level puts before it.
+func staleByOrder(e *cores.Explorer, x int32, bound *history.Lag) *story.Story {
 	// The first relation of real time is the one that applies to all pairs of operations.
 	realTime := order.RealTime(e.View, order.Span{})[0]
 	missed := e.Returns(algo.Filter(e.Updates[e.View.Key[x]],
@@ -240,17 +252,22 @@ func staleByOrder(e *cores.Explorer, x int32, bound history.Lag) *story.Story {
 	}
 	// Keep only the missed writes that it takes to break the bound.
 	switch {
-	case !lag.Exceeds(bound):
+	case bound == nil && !e.Precedes(missed[0], x), bound != nil && !lag.Exceeds(*bound):
 		return nil
-	case bound.Time >= 0 && lag.Time > bound.Time:
+	case bound == nil, bound.Time >= 0 && lag.Time > bound.Time:
 		missed = missed[:1]
 	default:
 		missed = missed[:bound.Versions+1]
 	}
 	e.Core = e.Closure(opset.Union(missed, []int32{x}))
 	s := tellMissed(e, x, nil, missed, lag, wording.InWrites)
-	setLag(s, lag, bound, missed[len(missed)-1], wording.InVersions)
-	s.Bound.Whole = true
+	if bound == nil {
+		s.Stale = &story.Stale{Versions: int(lag.Versions), Late: int64(lag.Time)}
+		s.Detail = s.NodeWas() + wording.InVersions.Count(lag.Versions) + " behind"
+		return s
+	}
+	setLag(s, lag, *bound, missed[len(missed)-1], wording.InVersions)
+	_, s.Bound.Whole = e.Case.Level.StalenessBound()
 	return s
 }
 

@@ -25,7 +25,7 @@ import (
 )
 
 // LateReplica fits a key whose results are all explained if each node applies the writes in order, but late. Some
-// evidence must speak against a lost write: a hint, another result, or that only nodes without writes are late.
+// evidence must speak against a lost write: another result, or that only nodes without writes are late.
 func LateReplica(e *cores.Explorer) *story.Story {
 	suspect := suspectedRead(e)
 	if suspect < 0 {
@@ -197,11 +197,10 @@ func tellLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*s
 	return late.tell(), kind
 }
 
-// weighEvidence sets isHinted and mayBeLost, and reports whether a lag is likelier than a lost write. o is the order of
+// weighEvidence sets mayBeLost, and reports whether a lag is likelier than a lost write. o is the order of
 // the pool at the level.
 func (l *lateRead) weighEvidence(o *lateOrder, level consistency.Level) bool {
-	l.isHinted = hintsOrder(l.e, l.read, l.missed[0])
-	l.mayBeLost = !l.isHinted && !isNeeded(o, level, l.missed[0], l.read)
+	l.mayBeLost = !isNeeded(o, level, l.missed[0], l.read)
 	return !l.mayBeLost || l.isOnlyAtFollower(level)
 }
 

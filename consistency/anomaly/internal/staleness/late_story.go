@@ -29,9 +29,7 @@ type lateRead struct {
 	// overtaken is an operation that the level puts before the read, but the order after it. It is -1 if the lag is
 	// reason enough.
 	overtaken int32
-	// isHinted says that the hints put the read before the first write that it missed.
-	isHinted bool
-	// mayBeLost says that neither the hints nor other results were found to need that write.
+	// mayBeLost says that no other result was found to need the first write that the read missed.
 	mayBeLost      bool
 	boundThatHolds time.Duration
 }
@@ -74,9 +72,6 @@ func (l *lateRead) tell() *story.Story {
 		link := story.HardLink(e.Scope, l.overtaken, l.read)
 		s.Links = append(s.Links, link)
 		s.Context = append(s.Context, s.Clause(link)+", so the level requires a state at least that new.")
-	}
-	if l.isHinted {
-		s.SayHidden([]story.Link{story.HardLink(e.Scope, l.read, first)})
 	}
 	if l.isCertain {
 		drawnWrites := algo.Count(l.missed, func(w int32) bool { return opset.Has(drawn, w) })

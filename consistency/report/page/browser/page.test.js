@@ -196,7 +196,7 @@ test("staleness is plotted by node, with its bound, its faults and the chance of
   assert.equal(limits.length, 2);
   assert.equal(beyond.length, 1, "only n3 is beyond the bound");
   assert.ok(beyond[0].top < limits[1] && beyond[0].top > limits[0] && beyond[0].left > band.left && beyond[0].right < band.right + 25);
-  assert.match(await text(page, "#staleness"), /n3\s+120\s+[\d.]+%[^]*54 ms[^]*Without hints, Pinyon finds/);
+  assert.match(await text(page, "#staleness"), /n3\s+120\s+[\d.]+%[^]*54 ms[^]*Without hints, the table would show/);
   const curves = await page.evaluate(() => data.lags.fresh.map(points => points.map(([, chance]) => chance)));
   assert.deepEqual(curves.map(c => [c[0] < 1, c.at(-1)]), [[true, 1], [true, 1]]);
   assert.equal(await page.locator("#fresh .curve").count(), 2);

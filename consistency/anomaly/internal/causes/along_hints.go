@@ -1,0 +1,97 @@
+package causes
+
+// This file explains a violation in a history whose hints sort the operations. The order is then known, so there is no
+// need to search for a small core. A replay along the hints finds the first result that does not fit, and the single
+// changes that would make all results fit.
+
+import (
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/origins"
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/consistency/anomaly/internal/staleness"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/walk"
+	"pinyon/internal/algo"
+	"pinyon/internal/taxonomy"
+)
+
+// AlongHints returns the story of the violation, or nil unless the hints place all writes and the impossible result.
+func AlongHints(e *cores.Explorer) (s *story.Story) {
+	clock := walk.SortingClock(e.Hints)
+	if clock == nil || e.Case.Finds != nil || e.Subject.Transactional {
+		return nil
+	}
+	writes := algo.Filter(e.Pool, func(x int32) bool { return e.IsUpdate(x) && e.Completed(x) })
+	if len(writes) == 0 {
+		return nil
+	}
+	isPlaced := func(x int32) bool {
+		return clock.In[x] != order.InNever && clock.Out[x] != order.OutNever && clock.GroupOf(x) == clock.GroupOf(writes[0])
+	}
+	if !algo.All(slices.Concat(writes, e.Returns(e.Suspects())), isPlaced) {
+		return nil
+	}
+	withDiagnosis(e, diagnosisWork(e), followsHints, func(d *diagnosis) {
+		if !isPlaced(d.culprit()) {
+			return
+		}
+		if s = d.neverWritten(); s == nil {
+			s = d.story()
+			d.nameOldValue(s)
+		}
+	})
+	return s
+}
+
+// nameOldValue names the story of a result that was right a few writes before its position in the log.
+func (d *diagnosis) nameOldValue(s *story.Story) {
+	fits := d.singleChanges.Fits
+	if len(fits) == 0 || fits[0].Kind != repair.Stale || s.DoubtsModel {
+		return
+	}
+	s.Name, s.Detail = taxonomy.HintsAgainstValue, ""
+	if !d.e.Case.ForbidsStaleReads() { // the level may allow such a lag, but the hint denies it
+		s.Advice = append(s.Advice, staleness.OlderThanItsHints)
+	} else if algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost }) {
+		s.Name = taxonomy.StaleRead
+		s.Stale = &story.Stale{Versions: fits[0].Cases[0].Depth}
+		s.Detail = wording.InVersions.Count(int64(s.Stale.Versions)) + " behind"
+		if len(fits) > 1 {
+			s.Detail += ", or a lost write"
+		}
+	}
+}
+
+// neverWritten returns the story of a culprit that saw a value which no write in the log has, or else nil. No change to
+// the log can explain that, and the cause is often in the recording.
+func (d *diagnosis) neverWritten() *story.Story {
+	e := d.e.Fork()
+	if !SuitsPatterns(e) {
+		return nil
+	}
+	e.Core = e.Closure([]int32{d.culprit()})
+	s := origins.Unwritten(e)
+	if s == nil || s.Culprit != d.culprit() || s.Name == taxonomy.FutureRead {
+		return nil
+	}
+	e.SupportOracles()
+	story.AddSupport(s)
+	return s
+}
+
+// AddRoomInLog says why no timed-out write explains the culprit of s, if the walk along the log has put that into words.
+func AddRoomInLog(s *story.Story) {
+	proof := s.Explorer.Proof
+	switch {
+	case s.Explorer.Part.Engine != engine.WalkEngine:
+	case proof.Finding != nil && s.Facts != nil: // any other story is that of the finding
+		s.Context = append(s.Context, wording.Sentence(proof.Finding.Text))
+	case proof.Words != "" && proof.Ops[0] == s.Culprit:
+		s.Context = append(s.Context, wording.Sentence(proof.Words))
+	}
+}

@@ -1,0 +1,108 @@
+package repair
+
+// This file lists the changes that a replay tries (replay.go), and describes those that succeed.
+
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
+
+// suspect is a change, with the call that it blames.
+type suspect struct {
+	change
+	// op is, for Failed, an index into Problem.Failed.
+	op int32
+	// after is the last node of the longest order that the change leaves as it is.
+	after *node
+}
+
+// suspects returns the changes that may explain the dead end, the nearest first.
+func (d *Diagnosis) suspects() []suspect {
+	culprit := d.Refused[0]
+	list := []suspect{{change{kind: WrongResult, at: culprit}, culprit, d.longest}}
+	extras := d.extraWrites(d.longest, culprit)
+	writes := 0
+	for n := d.longest; n.parent != nil && writes < suspectWrites && d.longest.length-n.length < replayedSteps; n = n.parent {
+		x := n.op
+		if d.view.Info[x] {
+			continue
+		}
+		if n.changes() {
+			writes++
+			list = append(list, suspect{change{kind: Lost, at: x}, x, n.parent},
+				suspect{change{kind: Twice, at: x, extra: d.Unanswered(x), isAfter: true}, x, n.parent})
+		}
+		if followsFreePosition := n.filled > n.parent.filled; followsFreePosition && len(extras) < suspectWrites {
+			extras = append(extras, d.extraWrites(n.parent, x)...)
+		}
+	}
+	return slices.Concat(list, extras)
+}
+
+// extraWrites returns the changes by which a write that no hint shows takes effect between the node n and the operation
+// x. That write was recorded as failed, or it is another attempt of a call that a driver repeated.
+func (d *Diagnosis) extraWrites(n *node, x int32) (list []suspect) {
+	ready := d.ready(n)
+	for _, c := range d.chancesOfFailedCalls(n) {
+		list = append(list, suspect{change{kind: Failed, at: x, extra: d.firstFailed() + c.op}, c.op, n})
+	}
+	for _, c := range (&search{d: d}).chancesOfRepeats(n, ready) {
+		// The hint of a repeated call is that of its last attempt.
+		if d.view.Info[c.op] || !d.frontier.Placed[c.op] {
+			list = append(list, suspect{change{kind: Twice, at: x, extra: d.Unanswered(c.op)}, c.op, n})
+		}
+	}
+	return list
+}
+
+// isToldBy reports whether f blames the same call for the same fault.
+func (s suspect) isToldBy(f Fit) bool { return f.Kind == s.kind && f.Cases[0].Op == s.op }
+
+// getsPastDeadEnd reports whether the longest order can go on with its first refused operation, after the change.
+func (d *Diagnosis) getsPastDeadEnd(s suspect) bool {
+	rest := append(algo.Map(d.Steps[s.after.length:], func(step Step) int32 { return step.Op }), d.Refused[0])
+	return len(d.follow(s.change, s.after.state, rest)) == len(rest)
+}
+
+// follow returns the steps of ops from a state, with a change, as far as they are legal. Of several outcomes of a step,
+// it takes the first.
+func (d *Diagnosis) follow(c change, state int32, ops []int32) (steps []Step) {
+	for _, x := range ops {
+		next := d.nextWith(c, state, x)
+		if len(next) == 0 {
+			break
+		}
+		steps = append(steps, Step{Op: x, Before: state, After: next[0]})
+		state = next[0]
+	}
+	return steps
+}
+
+// fitOf describes a change with which the order ops explains all results.
+func (d *Diagnosis) fitOf(s suspect, ops []int32) Fit {
+	fit := Fit{Hypothesis: Hypothesis{Kind: s.kind}, Explained: int(d.completed), Next: -1, ConfirmedBy: -1}
+	c := Case{Step: Step{Op: s.op}}
+	at := slices.Index(ops, s.at)
+	c.IsBeforeResult = s.kind == Twice && !s.isAfter && !d.view.Info[s.op] && slices.Contains(ops[at:], s.op)
+	if s.kind == Failed {
+		fit.Name = d.Failed[s.op].Name
+	} else {
+		fit.Name = d.nameOf(s.op)
+	}
+	if s.kind == WrongResult {
+		if steps := d.follow(s.change, d.root.state, ops[:min(len(ops), at+3*nearSteps)]); len(steps) > at {
+			fit.ConfirmedBy = d.confirmation(steps[at], steps[at+1:])
+		}
+		// A wrong result that was right a few writes earlier is a stale one.
+		for _, earlier := range d.earlierStates(d.longest, s.op, maxStaleDepth) {
+			if d.fitsUnchanged(earlier.since.parent.state, s.op) {
+				fit.Kind = Stale
+				c.Ignored, c.Depth = []int32{earlier.since.op}, int(earlier.depth)
+				break
+			}
+		}
+	}
+	fit.Cases = []Case{c}
+	return fit
+}
