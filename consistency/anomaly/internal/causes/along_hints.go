@@ -42,28 +42,36 @@ func AlongHints(e *cores.Explorer) (s *story.Story) {
 		}
 		if s = d.neverWritten(); s == nil {
 			s = d.story()
-			d.nameOldValue(s)
+			d.nameMisplacedValue(s)
 		}
 	})
 	return s
 }
 
-// nameOldValue names the story of a result that was right a few writes before its position in the log.
-func (d *diagnosis) nameOldValue(s *story.Story) {
+// nameMisplacedValue names the story of a result that is right a few writes before or after its position in the log.
+func (d *diagnosis) nameMisplacedValue(s *story.Story) {
 	fits := d.singleChanges.Fits
-	if len(fits) == 0 || fits[0].Kind != repair.Stale || s.DoubtsModel {
-		return
-	}
-	s.Name, s.Detail = taxonomy.HintsAgainstValue, ""
-	if !d.e.Case.ForbidsStaleReads() { // the level may allow such a lag, but the hint denies it
-		s.Advice = append(s.Advice, staleness.OlderThanItsHints)
-	} else if algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost }) {
+	stale, isOld := d.AsStaleResult()
+	isOnlyStale := len(fits) > 0 && fits[0].Kind == repair.Stale &&
+		algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost })
+	switch {
+	case s.DoubtsModel, s.Name != taxonomy.Impossible && !isOnlyStale:
+	case isOnlyStale && d.e.Case.ForbidsStaleReads():
 		s.Name = taxonomy.StaleRead
-		s.Stale = &story.Stale{Versions: fits[0].Cases[0].Depth}
-		s.Detail = wording.InVersions.Count(int64(s.Stale.Versions)) + " behind"
+		s.Stale = &story.Stale{Versions: stale.Depth}
+		s.Detail = wording.InVersions.Count(int64(stale.Depth)) + " behind"
 		if len(fits) > 1 {
 			s.Detail += ", or a lost write"
 		}
+	case isOld:
+		s.Name, s.Detail = taxonomy.HintsAgainstValue, ""
+		if staleness.BoundOf(d.e, s.Culprit) != nil {
+			s.Advice = append(s.Advice, staleness.OlderThanItsHints)
+		}
+	case len(fits) > 0 && fits[0].IsRightLater:
+		s.Name = taxonomy.HintsAgainstValue
+		s.NextTest = taxonomy.Advice{Text: "The result would be right after a write that the hints put later. " +
+			"Check that the client gets the hint and the value from the same state."}
 	}
 }
 

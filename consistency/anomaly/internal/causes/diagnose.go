@@ -345,7 +345,8 @@ func (d *diagnosis) story() *story.Story {
 	d.chooseCitations(s.Ops)
 	s.LinkInOrder()
 	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool {
-		return l.To == s.Culprit || d.FollowsHints && slices.Contains(blamed, opset.IndexOf(e.Pool, l.To))
+		return l.To == s.Culprit || d.FollowsHints && l.Source == scope.Hinted &&
+			slices.Contains(blamed, opset.IndexOf(e.Pool, l.To))
 	}))
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)

@@ -32,6 +32,8 @@ type Fit struct {
 	// ConfirmedBy is, for the last case of a WrongResult, a later operation whose result suggests that the state was intact, or -1.
 	// Without one, the state may have been damaged, and overwritten before anybody else looked.
 	ConfirmedBy int32
+	// IsRightLater says of a single WrongResult that it would be right a few writes later.
+	IsRightLater bool
 
 	// mayHideDamage says of a Stale fit that no faulty call was ever repeated with a fresh result. The write that those
 	// calls missed may then never have reached the part of the state that they read.

@@ -108,6 +108,7 @@ func (s *stretch) Class(op int32) int32 { return spec.ClassOf(s.d.Machine, s.ops
 
 func (s *stretch) Steps(state, op int32) []int32 { return s.d.nextWith(s.change, state, s.ops[op]) }
 
+// Step is never called, since spec.Deterministic uses Steps.
 func (s *stretch) Step(int32, int32) (int32, bool) {
 	panic("a nondeterministic machine has no single step")
 }
@@ -148,7 +149,7 @@ func (d *Diagnosis) SingleChanges() Causes {
 		causes.Tried = algo.AppendNew(causes.Tried, Hypothesis{Kind: s.kind})
 		if d.getsPastDeadEnd(s) {
 			likely = append(likely, s)
-		} else if len(d.pending) > 0 {
+		} else if len(d.pending) > 0 || d.branching != nil { // another order, or another outcome, may still suit it
 			unlikely = append(unlikely, s)
 		}
 	}

@@ -5,6 +5,8 @@ package repair
 import (
 	"slices"
 
+	"pinyon/engine/order"
+	"pinyon/engine/solver/walk"
 	"pinyon/internal/algo"
 )
 
@@ -21,7 +23,11 @@ type suspect struct {
 func (d *Diagnosis) suspects() []suspect {
 	culprit := d.Refused[0]
 	list := []suspect{{change{kind: WrongResult, at: culprit}, culprit, d.longest}}
-	extras := d.extraWrites(d.longest, culprit)
+	hints := walk.SortingClock(d.Rules)
+	var extras []suspect
+	if d.hasFreePosition(hints, d.longest, culprit) {
+		extras = d.extraWrites(d.longest, culprit)
+	}
 	writes := 0
 	for n := d.longest; n.parent != nil && writes < suspectWrites && d.longest.length-n.length < replayedSteps; n = n.parent {
 		x := n.op
@@ -33,11 +39,21 @@ func (d *Diagnosis) suspects() []suspect {
 			list = append(list, suspect{change{kind: Lost, at: x}, x, n.parent},
 				suspect{change{kind: Twice, at: x, extra: d.Unanswered(x), isAfter: true}, x, n.parent})
 		}
-		if followsFreePosition := n.filled > n.parent.filled; followsFreePosition && len(extras) < suspectWrites {
+		if len(extras) < suspectWrites && d.hasFreePosition(hints, n.parent, x) {
 			extras = append(extras, d.extraWrites(n.parent, x)...)
 		}
 	}
 	return slices.Concat(list, extras)
+}
+
+// hasFreePosition reports whether the hints leave a position between the order that ends at n and the completed
+// operation x. Each position has two places on their clock, one for its write and one for its reads.
+func (d *Diagnosis) hasFreePosition(hints *order.Clock, n *node, x int32) bool {
+	taken := int64(algo.OneIf(!d.isRead(x)))
+	for ; n.parent != nil && d.view.Info[n.op]; n = n.parent {
+		taken++
+	}
+	return n.parent == nil || hints == nil || hints.In[x]/2-hints.In[n.op]/2 > taken
 }
 
 // extraWrites returns the changes by which a write that no hint shows takes effect between the node n and the operation
@@ -93,16 +109,23 @@ func (d *Diagnosis) fitOf(s suspect, ops []int32) Fit {
 	if s.kind == WrongResult {
 		if steps := d.follow(s.change, d.root.state, ops[:min(len(ops), at+3*nearSteps)]); len(steps) > at {
 			fit.ConfirmedBy = d.confirmation(steps[at], steps[at+1:])
+			fit.IsRightLater = slices.ContainsFunc(steps[at:], func(later Step) bool { return d.fitsUnchanged(later.After, s.op) })
 		}
-		// A wrong result that was right a few writes earlier is a stale one.
-		for _, earlier := range d.earlierStates(d.longest, s.op, maxStaleDepth) {
-			if d.fitsUnchanged(earlier.since.parent.state, s.op) {
-				fit.Kind = Stale
-				c.Ignored, c.Depth = []int32{earlier.since.op}, int(earlier.depth)
-				break
-			}
+		if stale, isStale := d.AsStaleResult(); isStale {
+			fit.Kind, c = Stale, stale
 		}
 	}
 	fit.Cases = []Case{c}
 	return fit
+}
+
+// AsStaleResult describes the first of Refused as a stale call, if its result was right a few writes earlier.
+func (d *Diagnosis) AsStaleResult() (c Case, isStale bool) {
+	x := d.Refused[0]
+	for _, earlier := range d.earlierStates(d.longest, x, maxStaleDepth) {
+		if d.fitsUnchanged(earlier.since.parent.state, x) {
+			return Case{Step: Step{Op: x}, Ignored: []int32{earlier.since.op}, Depth: int(earlier.depth)}, true
+		}
+	}
+	return c, false
 }

@@ -221,6 +221,10 @@ func StaleCycle(e *cores.Explorer, cycle []story.Link) *story.Story {
 		s := story.TellCycle(e, taxonomy.StaleRead, slices.Concat(cycle[i:], cycle[:i]))
 		s.Culprit = x
 		s.Detail = s.NodeWas() + "behind an earlier reply"
+		isMissed := func(w int32) bool { return e.Precedes(x, w) && !e.Precedes(cycle[i].From, w) }
+		if !slices.ContainsFunc(e.Updates[e.View.Key[x]], isMissed) {
+			s.Conclusion += " No write of the read's own key is known to lie between them, so its value may have been current."
+		}
 		return s
 	}
 	// The cycle is rotated to start at the read, so that the link of real time closes it.
