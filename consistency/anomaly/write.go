@@ -200,18 +200,13 @@ func (a *Anomaly) nameLinkEnds() {
 // that it got later.
 func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	v := s.View
-	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]],
-		Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
+	cited := story.Describe(s, x)
+	op := Op{At: v.Ops[x], ID: cited.ID, File: cited.File, Line: cited.Line,
+		Process: cited.Process, Node: cited.Node, Key: cited.Key,
 		Text: history.Readable(scope.TextOf(s, x, inFlight)), Outcome: "pending", InFlight: inFlight,
 		Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
 	if !v.Info[x] && !inFlight {
 		op.Outcome, op.Return, op.To = "ok", new(v.Return[x]), v.Ret[x]
-	}
-	if origin, ok := s.Origin(x); ok {
-		op.Line = origin.Line
-	}
-	if s.File != nil {
-		op.File = s.File(op.ID)
 	}
 	if index, ok := s.Index(x); ok && v.Order == history.ByLine {
 		op.Index = &index

@@ -14,7 +14,6 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/replayed"
 	"pinyon/consistency/anomaly/internal/story"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -157,10 +156,8 @@ func Duplicate(e *cores.Explorer) *story.Story {
 			continue
 		}
 		s := story.New(e, taxonomy.DuplicateElement, takes[1], adds[0], takes[0], takes[1])
-		s.Links = []story.Link{
-			story.ValueLink(adds[0], takes[0]),
-			story.Closing(takes[1], takes[0], "but "+wording.FromName+" took the same element as "+wording.ToName),
-		}
+		s.Links = []story.Link{story.ValueLink(adds[0], takes[0])}
+		s.Close(takes[1], takes[0], "took the same element as")
 		s.Conclusion = fmt.Sprintf("%s and %s returned the same element, but it was added only once.",
 			s.Ref(takes[0]), s.Ref(takes[1]))
 		return s

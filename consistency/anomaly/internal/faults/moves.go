@@ -90,10 +90,7 @@ func wouldHaveServed(v *history.View, position int, previous []int) bool {
 	if last < 0 || v.Node[previous[last]] != node {
 		return false
 	}
-	for x := range v.N {
-		if v.Node[x] == node && v.Key[x] == v.Key[position] && isSameKind(x) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(v.Positions(), func(x int32) bool {
+		return v.Node[x] == node && v.Key[x] == v.Key[position] && isSameKind(int(x))
+	})
 }

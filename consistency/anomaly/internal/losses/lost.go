@@ -319,7 +319,7 @@ func (l *lossFinder) tell(w *loss, all []loss) *story.Story {
 		s.About = w.Value.Label()
 	}
 	s.LinkInOrder()
-	s.Links = append(s.Links, story.Closing(x, w.op, "but "+wording.FromName+" does not show "+wording.ToName))
+	s.Close(x, w.op, "does not show")
 	if seen {
 		s.Context = append(s.Context, fmt.Sprintf("%s shows %s.", s.Ref(w.lastSeenBy.op), s.Ref(w.op)))
 	}

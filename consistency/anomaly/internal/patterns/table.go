@@ -91,10 +91,10 @@ var table = []pattern{
 
 	{name: "unwritten value", stage: reduced, tell: origins.Unwritten},
 	{name: "taken twice", stage: reduced, tell: containers.Duplicate},
-	{name: "replaced twice", stage: reduced, tell: registers.SameVersion},
-	{name: "overwritten value", stage: reduced, tell: registers.Overwritten},
-	{name: "reads disagree", stage: reduced, tell: registers.Disagreement},
-	{name: "cycle of values", stage: reduced, tell: registers.Cycle},
+	{name: "replaced twice", stage: reduced, when: hasCoreOfRegister, tell: registers.SameVersion},
+	{name: "overwritten value", stage: reduced, when: hasCoreOfRegister, tell: registers.Overwritten},
+	{name: "reads disagree", stage: reduced, when: hasCoreOfRegister, tell: registers.Disagreement},
+	{name: "cycle of values", stage: reduced, when: hasCoreOfRegister, tell: registers.Cycle},
 	{name: "cycle of views", stage: reduced, tell: proofs.ProofSteps},
 
 	{name: "named by the model", stage: stepped, tellReplay: (*replayed.Replay).Named},
@@ -197,6 +197,8 @@ func isByOrder(e *cores.Explorer) bool {
 func hasUnknownOperations(e *cores.Explorer) bool { return !e.IsUnexamined && !causes.SuitsPatterns(e) }
 
 func hasTransactions(e *cores.Explorer) bool { return e.Txns != nil }
+
+func hasCoreOfRegister(e *cores.Explorer) bool { return e.Registers != nil && !e.Core.IsWhole }
 
 // hasNoFamily reports whether the kind of object is unknown, so that the later patterns could only guess.
 func hasNoFamily(e *cores.Explorer) bool { return e.Family == traits.Other }

@@ -49,8 +49,7 @@ func ProofSteps(e *cores.Explorer) *story.Story {
 	switch p.Name {
 	case spec.WriteHBInitRead: // the write first comes before the read final, which saw the initial value
 		s.Culprit = final
-		s.Links = append(s.Links, story.Closing(final, first, "but "+wording.FromName+" saw the initial value, "+
-			"so it must come before "+wording.ToName))
+		s.Close(final, first, "saw the initial value, so it must come before")
 		s.Conclusion = fmt.Sprintf("So %s comes before %s, which still saw %s.",
 			s.Ref(first), s.Ref(final), s.Explorer.Case.InitialName)
 	case spec.CyclicCO, spec.CyclicCF, spec.CyclicHB, spec.CyclicWrites:

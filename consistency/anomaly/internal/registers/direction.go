@@ -15,7 +15,6 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/staleness"
 	"pinyon/consistency/anomaly/internal/story"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -60,8 +59,8 @@ func tellCaughtUp(e *cores.Explorer, g *versions, before, after []story.Link) *s
 	write := g.from[second][0]
 	ops := slices.Concat(opset.Last(g.from[first], 1), story.Ends(before), []int32{second})
 	s := story.New(e, taxonomy.SessionBroken, first, ops...)
-	s.Links = slices.Concat(before, after, []story.Link{
-		story.Closing(first, write, "but "+wording.FromName+" did not see "+wording.ToName)})
+	s.Links = slices.Concat(before, after)
+	s.Close(first, write, "did not see")
 	if before[0].Source == scope.Value && len(before) > 1 { // an earlier read had seen the write
 		staleness.NameOldRead(s, before[1:])
 	} else {

@@ -42,7 +42,7 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 	}
 	s := r.NewStory(taxonomy.Impossible, nil, u, swap)
 	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == u }))
-	s.Links = append(s.Links, story.Closing(swap, u, "but "+wording.FromName+" needs the value from before "+wording.ToName))
+	s.Close(swap, u, "needs the value from before")
 	expected := s.ValueText(e.Seen(swap))
 	s.Context = append(s.Context, fmt.Sprintf("Only %s can have written the value that %s saw, "+
 		"and it succeeds only if the value is %s.", s.Ref(swap), s.Ref(r.Culprit), expected))

@@ -25,11 +25,8 @@ type versions struct {
 	from map[int32][]int32 // the writers of the core that an operation may have read from
 }
 
-// newVersions returns nil if the object is no register.
+// newVersions needs a register, and a core that is not the whole pool. So do the patterns of this file.
 func newVersions(e *cores.Explorer) *versions {
-	if e.Registers == nil || e.Core.IsWhole {
-		return nil
-	}
 	ops := algo.SortedFunc(e.Core.Ops, e.ByCall)
 	near := opset.Last(ops, cores.MaxExamined)
 	for _, x := range opset.Last(e.Core.Seeds, cores.MaxOps) { // what they read may lie far back
@@ -55,7 +52,7 @@ func newVersions(e *cores.Explorer) *versions {
 // SameVersion fits two updates that both replaced a value which was there once.
 func SameVersion(e *cores.Explorer) *story.Story {
 	g, r := newVersions(e), e.Registers
-	if g == nil || !e.HasOneOrder {
+	if !e.HasOneOrder {
 		return nil
 	}
 	swaps := e.Returns(algo.Filter(g.ops, func(x int32) bool {
@@ -90,9 +87,6 @@ func SameVersion(e *cores.Explorer) *story.Story {
 // that x can have seen, comes before x, and wrote or saw something else.
 func Overwritten(e *cores.Explorer) *story.Story {
 	g := newVersions(e)
-	if g == nil {
-		return nil
-	}
 	for _, x := range e.Culprits() {
 		if e.Blind(x) || len(g.from[x]) == 0 && !e.AcceptsInitial(x) {
 			continue
@@ -182,7 +176,7 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	}
 	if e.Is(x, "listed-name") { // a listing of names shows only that the key exists
 		staleness.NameOldRead(s, after)
-		s.Links = append(s.Links, story.Closing(x, u, "but "+wording.FromName+" still listed the key after "+wording.ToName))
+		s.Close(x, u, "still listed the key after")
 		s.Conclusion = s.Clause(final) + ", yet the listing still has the key, which nobody wrote in between."
 		return s
 	}
@@ -195,8 +189,7 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 		}
 		return s
 	}
-	s.Links = append(s.Links,
-		story.Closing(x, u, "but "+wording.FromName+" saw the older value, so it must come before "+wording.ToName))
+	s.Close(x, u, "saw the older value, so it must come before")
 	staleness.NameOldRead(s, after)
 	if e.View.IsRewrite(x) && !e.Case.ForbidsStaleReads() {
 		s.Context = append(s.Context, s.Ref(x)+" is a write, although it kept the value, and so may not lag as a read may.")
@@ -244,9 +237,6 @@ func drawnWritesBefore(s *story.Story, x int32, sources []int32) int {
 // Disagreement fits two writes, each of which was seen after the other.
 func Disagreement(e *cores.Explorer) *story.Story {
 	g := newVersions(e)
-	if g == nil {
-		return nil
-	}
 	readers := e.Returns(algo.Filter(g.ops, func(x int32) bool {
 		return e.Certain(x) && len(g.from[x]) == 1 && !e.AcceptsInitial(x)
 	}))
@@ -276,9 +266,6 @@ func Disagreement(e *cores.Explorer) *story.Story {
 // reader comes before whatever replaced its value.
 func Cycle(e *cores.Explorer) *story.Story {
 	g := newVersions(e)
-	if g == nil {
-		return nil
-	}
 	var missed []story.Link
 	for _, x := range g.ops {
 		for _, u := range g.ops {

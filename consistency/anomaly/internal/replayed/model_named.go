@@ -149,13 +149,9 @@ func unmatchedRelease(e *cores.Explorer, x int32) []int32 {
 // whyAfter runs ops from the initial state, and returns the model's reason to refuse the culprit in the resulting
 // state. It returns "" if the model refuses one of ops.
 func (r *Replay) whyAfter(ops []int32) string {
-	state := r.States[0]
-	for _, y := range ops {
-		next, ok := r.step(state, y)
-		if !ok {
-			return ""
-		}
-		state = next
+	state, isLegal := r.run(r.States[0], ops)
+	if !isLegal {
+		return ""
 	}
 	return spec.WhyRefused(r.Base, state, opset.IndexOf(r.ops, r.Culprit))
 }

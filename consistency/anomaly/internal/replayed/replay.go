@@ -103,18 +103,23 @@ func (r *Replay) step(state, x int32) (int32, bool) {
 	return r.machine.Step(state, opset.IndexOf(r.ops, x))
 }
 
-// Fits reports whether the culprit is possible after ops, from this state.
-func (r *Replay) Fits(state int32, ops ...int32) bool {
+// run returns the state to which ops lead, and whether they are all legal.
+func (r *Replay) run(state int32, ops []int32) (end int32, isLegal bool) {
 	for _, y := range ops {
-		if r.Explorer.IsUpdate(y) {
-			var ok bool
-			if state, ok = r.step(state, y); !ok {
-				return false
-			}
+		if state, isLegal = r.step(state, y); !isLegal {
+			return state, false
 		}
 	}
-	_, ok := r.step(state, r.Culprit)
-	return ok
+	return state, true
+}
+
+// Fits reports whether the culprit is possible after ops, from this state.
+func (r *Replay) Fits(state int32, ops ...int32) bool {
+	state, isLegal := r.run(state, algo.Filter(ops, r.Explorer.IsUpdate))
+	if isLegal {
+		_, isLegal = r.step(state, r.Culprit)
+	}
+	return isLegal
 }
 
 // Since returns what ran after the last state in which the culprit was possible;
@@ -135,8 +140,8 @@ func (r *Replay) agreesWithRest(i int) bool {
 		return true
 	}
 	state, isLegal := r.step(r.States[i], r.Culprit)
-	for ; isLegal && i < len(r.Order); i++ {
-		state, isLegal = r.step(state, r.Order[i])
+	if isLegal {
+		_, isLegal = r.run(state, r.Order[i:])
 	}
 	return isLegal
 }

@@ -60,8 +60,7 @@ func (r *Replay) TooLate() *story.Story {
 		return r.Refused(taxonomy.Impossible)
 	}
 	s := r.NewStory(taxonomy.Impossible, missed, missed[0])
-	s.Links = append(s.Links,
-		story.Closing(r.Culprit, missed[0], "but "+wording.FromName+" needs the state before "+wording.ToName))
+	s.Close(r.Culprit, missed[0], "needs the state before")
 	r.sayWhy(s)
 	s.Conclusion = fmt.Sprintf("%s needs a state from before %s took effect, and no order explains both.",
 		s.Ref(r.Culprit), s.Ref(missed[0]))
@@ -72,7 +71,7 @@ func (r *Replay) TooLate() *story.Story {
 // is the culprit.
 func (r *Replay) Missing(name string, missed []int32, u int32, verdict string) *story.Story {
 	s := r.NewStory(name, missed, u)
-	s.Links = append(s.Links, story.Closing(r.Culprit, u, "but "+wording.FromName+" needs the state before "+wording.ToName))
+	s.Close(r.Culprit, u, "needs the state before")
 	s.Conclusion = s.Clause(story.HardLink(r.Explorer.Scope, u, r.Culprit)) + ", yet " +
 		s.RefAgain(r.Culprit, u) + " " + verdict + "."
 	return s

@@ -187,9 +187,8 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	s.NameSetback(earlier)
 	s.AnyStart = true
 	session := story.HardLink(&sessions, earlier, read)
-	s.Links = []story.Link{
-		session, story.Closing(read, write, "but "+wording.FromName+" fits a state from before "+wording.ToName),
-	}
+	s.Links = []story.Link{session}
+	s.Close(read, write, "fits a state from before")
 	s.Conclusion = s.Clause(session) + ", yet the result fits a state from before that write."
 	if write != earlier {
 		s.Conclusion = fmt.Sprintf("%s. The first result fits the state after %s, but the second fits a state %s earlier.",

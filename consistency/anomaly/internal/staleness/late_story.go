@@ -62,10 +62,8 @@ func (l *lateRead) tell() *story.Story {
 	l.setTitle(s)
 
 	acknowledged := story.RealTimeLink(e.Scope, first, l.read)
-	s.Links = []story.Link{
-		acknowledged,
-		story.Closing(l.read, first, "but "+wording.FromName+" fits the state before "+wording.ToName),
-	}
+	s.Links = []story.Link{acknowledged}
+	s.Close(l.read, first, "fits the state before")
 	s.Conclusion = s.Clause(acknowledged) + ", yet the result fits a state from before that write."
 	sayOutdatedKey(s, l.key)
 	if l.overtaken >= 0 {

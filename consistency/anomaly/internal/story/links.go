@@ -62,6 +62,11 @@ func Closing(x, u int32, why string) Link {
 	return Link{From: x, To: u, Source: scope.Value, Why: why, Short: "must come first", Closes: true, Missed: true}
 }
 
+// Close adds a Closing link. relation joins x and u in its caption, as "did not see" does in "but get did not see put".
+func (s *Story) Close(x, u int32, relation string) {
+	s.Links = append(s.Links, Closing(x, u, "but "+wording.FromName+" "+relation+" "+wording.ToName))
+}
+
 // Clause states a link, without a full stop.
 func (s *Story) Clause(l Link) string {
 	a, b := s.Ref(l.From), s.Ref(l.To)

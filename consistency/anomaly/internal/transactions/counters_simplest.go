@@ -264,7 +264,7 @@ func (h *counterHistory) wentBackward(x int32) *story.Story {
 		return nil // the earlier read is the wrong one
 	}
 	s := h.newOrderedStory(y, x, []int32{y})
-	s.Links = append(s.Links, story.Closing(x, y, "but "+wording.FromName+" found a smaller value than "+wording.ToName))
+	s.Close(x, y, "found a smaller value than")
 	s.Context = append(s.Context, sayCounterRead(s, y, h.cell, h.read[y])+".", h.sayFound(s, x))
 	s.Conclusion = fmt.Sprintf("%s missed an addition that %s had seen, since no transaction makes %s smaller.",
 		s.TxnRef(x), s.TxnRef(y), story.CellName(h.e, h.cell))
