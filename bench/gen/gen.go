@@ -26,6 +26,9 @@ type Shape struct {
 	Values int     `json:"values,omitempty"`
 	Keys   int     `json:"keys,omitempty"`  // 0: one object without a key
 	Crash  float64 `json:"crash,omitempty"` // share of writes and adds without an answer; half of them happened
+	// Outages is how often the store stands still. Two calls of every client then time out, and
+	// nearly all of those take effect in a row, in about the order in which they were made.
+	Outages int `json:"outages,omitempty"`
 	// Cas is the share of compare-and-sets among writes, FailedCas the share of
 	// them that is refused.
 	Cas       float64 `json:"cas,omitempty"`
@@ -88,8 +91,8 @@ func (s Shape) History() (*history.Raw, error) {
 	if !slices.Contains([]string{"", "lost", "stale"}, s.Slip) || !slices.Contains([]string{"", "snapshot", "read-committed"}, s.Isolation) || s.Lag < 0 {
 		return nil, fmt.Errorf("gen: slip must be lost or stale, isolation snapshot or read-committed, and lag not negative")
 	}
-	if min(s.Values, s.Keys, s.Burst, s.Scans) < 0 || max(s.Clients, s.Keys, s.Burst) > 1_000_000 || s.Ops > 50_000_000 {
-		return nil, fmt.Errorf("gen: clients, keys and burst must be from 0 to a million, ops at most 50 million, and values and scans not negative")
+	if min(s.Values, s.Keys, s.Burst, s.Scans, s.Outages) < 0 || max(s.Clients, s.Keys, s.Burst) > 1_000_000 || s.Ops > 50_000_000 {
+		return nil, fmt.Errorf("gen: clients, keys and burst must be from 0 to a million, ops at most 50 million, and values, scans and outages not negative")
 	}
 	if shares := []float64{s.Reads, s.Crash, s.Cas, s.FailedCas, s.Full, s.Appends, s.Repeats, s.Deletes}; slices.Min(shares) < 0 || slices.Max(shares) > 1 {
 		return nil, fmt.Errorf("gen: a share, such as reads or crash, must be from 0 to 1")
@@ -111,8 +114,8 @@ func (s Shape) History() (*history.Raw, error) {
 	}
 	m.h.Ops = make([]history.Op[history.Value, history.Value], s.Ops)
 	if s.Model == "mutex" || s.Model == "owner-mutex" {
-		if s.Slip != "" {
-			return nil, fmt.Errorf("gen: no lock with a slip is made")
+		if s.Slip != "" || s.Outages > 0 {
+			return nil, fmt.Errorf("gen: no lock with a slip or an outage is made")
 		}
 		m.locks()
 	} else {
@@ -146,7 +149,16 @@ func (m *maker) intervals() {
 		if m.Keys > 0 && !m.wholeStore() {
 			op.Key = history.String(fmt.Sprintf("k%d", m.rng.IntN(m.Keys))).Label()
 		}
-		if m.change[i] && m.rng.Float64() < m.Crash {
+		switch {
+		case m.isInOutage(i):
+			op.Outcome, process[c] = history.Info, next
+			next++
+			free[c] = op.Invoke + outageTimeout
+			if !m.change[i] || m.rng.Float64() < lostInOutage {
+				continue
+			}
+			m.effect[i] = op.Invoke + outageTimeout/2 + m.rng.Int64N(outageJitter)
+		case m.change[i] && m.rng.Float64() < m.Crash:
 			op.Outcome, process[c] = history.Info, next
 			next++
 			if m.rng.IntN(2) == 0 {
@@ -159,6 +171,21 @@ func (m *maker) intervals() {
 	slices.SortFunc(m.happen, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(m.effect[a], m.effect[b]), cmp.Compare(a, b))
 	})
+}
+
+// In an outage, a client gives up after outageTimeout ns. Calls that are less than outageJitter ns
+// apart may overtake each other, and the share lostInOutage never arrives.
+const (
+	outageTimeout = 1_000_000
+	outageJitter  = 300
+	lostInOutage  = 0.05
+)
+
+// isInOutage reports whether operation i is called while the store stands still. The outages
+// divide the history into equal parts.
+func (m *maker) isInOutage(i int) bool {
+	part := max(1, len(m.h.Ops)/(m.Outages+1))
+	return i >= part && i/part <= m.Outages && i%part < 2*m.Clients
 }
 
 // earliest is the position of the smallest of times.
