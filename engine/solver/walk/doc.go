@@ -20,9 +20,9 @@
 // without end. Two searches over the same configurations deal with that (search.go).
 //
 // The exact search is best first, like the stack algorithm for decoding (Jelinek, "Fast Sequential Decoding Algorithm
-// Using a Stack", 1969). It prefers few pending writes, and those that were called recently. After a dead end it
-// changes a late choice before an early one. It finds a pass in about linear time, and proves a violation if it runs
-// out of configurations.
+// Using a Stack", 1969). It first fills a gap with the recent pending writes in the order of their calls, as a store
+// does after an outage (guide.go). After a dead end it changes a late choice before an early one. It finds a pass in
+// about linear time, and proves a violation if it runs out of configurations.
 //
 // The relaxed search proves most violations. It goes stage by stage, and merges the configurations that have the same
 // state, keeping only the pending writes that all of them have used. That allows more than the history does, so if it
@@ -47,6 +47,7 @@
 // # Limits
 //
 // The relaxed search can start shortly before a dead end only at a result that shows the whole state
-// (spec.Model.HoldsAll). The work still grows exponentially with the length of one gap, if every order of its writes
-// gives another state. A model that describes nothing but its steps has no cells.
+// (spec.Model.HoldsAll). The work for one gap still grows exponentially with the number of its writes that the store
+// has lost or reordered, unless many choices lead to the same state. A model that describes nothing but its steps has no
+// cells.
 package walk

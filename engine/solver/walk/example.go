@@ -55,7 +55,7 @@ func (e *example) isDeparture(c *configuration, op, after int32) bool {
 	if class := e.classOf[op]; class >= 0 {
 		counterpart = e.nextOfClass(class)
 	}
-	if counterpart < 0 { // costOfWrite has charged for that
+	if counterpart < 0 { // costOfPending has charged for that
 		return false
 	}
 	overtaken := e.overtakenBy(c, counterpart)
@@ -76,6 +76,27 @@ func (e *example) nextOfClass(class int32) int32 {
 		return writes[used]
 	}
 	return -1
+}
+
+// earliestUnused returns the index in layout.pending of the write that the example has first, among those that can come
+// next in c. If there is none, it returns the number of released writes. Call selectUsed first.
+func (e *example) earliestUnused(c *configuration) int32 {
+	released := e.released[c.stage]
+	result := released
+	earliest := int32(len(e.Example))
+	classes := e.releasedClasses(c.stage)
+	for class := range classes {
+		counterpart := e.nextOfClass(class)
+		if counterpart < 0 || e.index[counterpart] > earliest {
+			continue
+		}
+		if op := e.bestOfClass(c, class, released); op >= 0 {
+			result = e.indexOf[op]
+			earliest = e.index[counterpart]
+		}
+	}
+	e.countScan(int(classes))
+	return result
 }
 
 // overtakenBy returns the nearby writes of the key of op that the example has before op, but that c has not placed.

@@ -58,8 +58,13 @@ func New(p Problem) *Walk {
 	return w
 }
 
-// workBeforeStuck is how much work the exact search may do at one stage before the relaxed search helps.
-const workBeforeStuck = 2000
+// workBeforeStuck returns how much work the exact search may do at its furthest stage before the relaxed search helps.
+// A long run needs more, since each departure from its order may be at any place, and the rest of the run then follows.
+func (w *Walk) workBeforeStuck() int64 {
+	const least, perPair = 2000, 25
+	recent := int64(w.mover.released[w.stage] - w.exact.guide.firstRecent[w.stage])
+	return least + perPair*recent*recent
+}
 
 // statesBeforeSweep returns how long the searches go on alone, on n operations. They decide most histories by then.
 func statesBeforeSweep(n int) int64 { return 2000 + int64(n)/4 }
@@ -105,7 +110,7 @@ func (w *Walk) run(b budget.Budget) Result {
 			w.exactWorkAtStage = exactWork
 		}
 		// The relaxed search gets as much work as the exact one has done in vain.
-		if w.lookBack == 0 || w.relaxedWork >= exactWork-w.exactWorkAtStage-workBeforeStuck {
+		if w.lookBack == 0 || w.relaxedWork >= exactWork-w.exactWorkAtStage-w.workBeforeStuck() {
 			w.exact.tryNext()
 		} else if w.stepRelaxed() {
 			return w.violation(&w.relaxed.furthest)
