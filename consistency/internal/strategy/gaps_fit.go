@@ -43,11 +43,12 @@ func (c *checker) fitIntoLog(
 	unknown := spec.Part{Kind: spec.Unknown}
 	keys := slices.DeleteFunc(r.View.Keys(), func(ops []int32) bool { return len(ops) == 0 })
 	sharesLog := len(keys) > 1 && walk.LogOf(r).AllKeys()
+	tryAsItIs := func(candidate []int32) bool { return c.confirmPart(b, r, candidate) == nil && accept(candidate) }
 	try := func(candidate []int32) bool {
 		if candidate != nil && sharesLog {
 			candidate = c.handOutPositions(b, r, candidate)
 		}
-		return candidate != nil && c.confirmPart(b, r, candidate) == nil && accept(candidate)
+		return candidate != nil && tryAsItIs(candidate)
 	}
 	if sharesLog && try(witness) {
 		return spec.Part{}, nil
@@ -66,10 +67,11 @@ func (c *checker) fitIntoLog(
 		return unknown, nil
 	}
 	whole, err := c.walk(b, r, r.View.Positions(), func(p *walk.Problem) { p.Example = witness })
-	if whole.Kind == spec.Consistent && !try(whole.Witness) {
-		return unknown, err
+	// This order fits the gaps already. It needs new positions only if another condition adds pending writes to it.
+	if whole.Kind != spec.Consistent || tryAsItIs(whole.Witness) || sharesLog && try(whole.Witness) {
+		return whole, err
 	}
-	return whole, err
+	return unknown, err
 }
 
 // handOutPositions moves the pending writes of a legal order among the operations of other keys, so that each has a
