@@ -110,7 +110,8 @@ var strategyTable = []strategy{
 	{
 		Name: "walk", Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).mayWalk), Run: (*job).byWalk,
-		Doc: "over 50 operations, some pending, that hints sort: walks along the log",
+		Doc: "over 50 operations, some pending, that hints sort: walks along the log; where `search-along-hints` applies " +
+			"and the hints are no numbers, walks along the hinted order, and only a pass counts",
 	}, {
 		Name: "search-along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, Searches: true,
 		ChecksOrderItself: true, Applies: plan.If((*job).maySearchAlongHints), Run: (*job).searchAlongHints,
