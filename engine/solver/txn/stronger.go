@@ -50,6 +50,7 @@ func (p Problem) decideWithTrials(h *History, b *workMeter) outcome {
 	if h.Flaws != nil {
 		return outcome{kind: spec.Violation}
 	}
+	hasHints := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
 	var lastOrder []int32
 	for _, t := range p.trials(h) {
 		strong := h
@@ -64,7 +65,7 @@ func (p Problem) decideWithTrials(h *History, b *workMeter) outcome {
 		// Fresh sources are those that hard order does not show to be overwritten. Only a trial with
 		// rules of its own may be limited to them, because the switch below ignores its violation.
 		b.freshSourcesOnly = t.strength == MonotonicView && t.rules != p.Rules
-		o := t.run(strong, b)
+		o := t.run(strong, hasHints, b)
 		lastOrder = o.commitOrder
 		switch {
 		case o.kind == spec.Consistent, o.kind == spec.Violation && t.rules == p.Rules && strong == h:
@@ -79,9 +80,12 @@ func (p Problem) decideWithTrials(h *History, b *workMeter) outcome {
 	return h.decide(p.Rules, lastOrder, b)
 }
 
-// run makes the attempt at h, the History for the trial's strength. With scans, it first tries without inference
-// (infer.go). It passes nil to decide, which then guesses its own starting order.
-func (t trial) run(h *History, b *workMeter) (o outcome) {
+// run makes the attempt at h, the History for the trial's strength. It passes nil to decide, which then guesses its
+// own starting order.
+//
+// With scans, or with hints from the store, it first tries without inference (infer.go). Hints leave little to repair
+// but the places of a few pending transactions, whereas inference goes through the whole history several times.
+func (t trial) run(h *History, hasHints bool, b *workMeter) (o outcome) {
 	n := int64(t.rules.View.N)
 	defer func() {
 		b.limit = 0
@@ -89,7 +93,7 @@ func (t trial) run(h *History, b *workMeter) (o outcome) {
 		b.skipInference = false
 		b.freshSourcesOnly = false
 	}()
-	if h.scans != nil && n > int64(size.FewTransactions) && h.Strength >= Prefix {
+	if (h.scans != nil || hasHints) && n > int64(size.FewTransactions) && h.Strength >= Prefix {
 		b.limit = b.work + noInferenceWork*n
 		b.skipInference = true
 		o = h.decide(t.rules, nil, b)
