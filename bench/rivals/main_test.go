@@ -106,6 +106,29 @@ func TestTexts(t *testing.T) {
 	}
 }
 
+func TestDeletes(t *testing.T) {
+	for _, c := range []struct {
+		key, answer, read string // the key and the answer of the delete, and what a later get of x returns
+		want              int
+	}{
+		{"x", "true", "null", 0}, {"x", "1", "null", 0}, {"y", "true", "5", 0}, {"y", "false", "5", 0},
+		{"x", "true", "5", 1}, {"x", "0", "null", 1}, {"y", "1", "5", 1},
+	} {
+		text := fmt.Sprintf(`{"pinyon":"history","version":1,"model":"kv"}
+{"process":0,"f":"put","key":"x","in":5,"invoke":0,"return":1,"outcome":"ok"}
+{"process":0,"f":"delete","key":%q,"invoke":2,"return":3,"outcome":"ok","out":%s}
+{"process":0,"f":"get","key":"x","invoke":4,"return":5,"outcome":"ok","out":%s}
+`, c.key, c.answer, c.read)
+		path := filepath.Join(t.TempDir(), "deletes.jsonl")
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if code, err := run([]string{path}, &bytes.Buffer{}); code != c.want || err != nil {
+			t.Errorf("%+v: exit status %d, %v", c, code, err)
+		}
+	}
+}
+
 func TestRefused(t *testing.T) {
 	path := file(t, gen.Shape{Model: "set", Clients: 2, Ops: 10})
 	for _, c := range []struct {

@@ -27,14 +27,15 @@ const (
 	take
 	peek
 	concat // to the text of a key
+	remove // a key
 )
 
 // kinds are the operations of each model by their names.
 var kinds = map[string]map[string]kind{
 	"register":     {"write": write, "put": write, "read": read, "get": read},
 	"cas-register": {"write": write, "put": write, "read": read, "get": read, "cas": cas},
-	"kv":           {"put": write, "write": write, "get": read, "read": read, "cas": cas},
-	"kv-text":      {"put": write, "write": write, "get": read, "read": read, "append": concat},
+	"kv":           {"put": write, "write": write, "get": read, "read": read, "cas": cas, "delete": remove},
+	"kv-text":      {"put": write, "write": write, "get": read, "read": read, "append": concat, "delete": remove},
 	"log":          {"append": appendTo, "get": get, "read": readAll},
 	"queue":        {"enqueue": add, "dequeue": take, "peek": peek},
 	"stack":        {"push": add, "pop": take, "peek": peek},
@@ -65,6 +66,8 @@ type translator struct {
 	model  string
 	number map[history.Value]int32
 	keys   map[string]int32
+	// absent is what a read of an absent key returns.
+	absent history.Value
 }
 
 func (t *translator) value(v history.Value) int {
@@ -96,7 +99,8 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 	if h.Header.Ties == history.TiesPrecede || raw.Clock().OutsideSkew() > 0 {
 		return m, nil, fmt.Errorf("%s: ties that precede and clock errors are not Porcupine's", h.Path)
 	}
-	t := &translator{model: model, number: map[history.Value]int32{}, keys: map[string]int32{}}
+	initial := cmp.Or(h.Header.Initial, history.Null)
+	t := &translator{model: model, number: map[history.Value]int32{}, keys: map[string]int32{}, absent: initial}
 	for i := range h.Ops {
 		op := &h.Ops[i]
 		k, ok := names[op.F]
@@ -110,7 +114,6 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 		}
 		ops = append(ops, t.operation(h, i, k, !unknown))
 	}
-	initial := cmp.Or(h.Header.Initial, history.Null)
 	if text, isText := initial.Str(); model == "kv-text" && (isText || initial == history.Null) {
 		return textModel(text), ops, nil
 	}
@@ -134,6 +137,15 @@ func (t *translator) operation(h *history.Records, i int, k kind, known bool) po
 		pair, _ := op.In.Elems()
 		in.value, in.to = t.value(pair[0]), t.value(pair[1])
 		out.value = algo.OneIf(op.Out != history.False)
+	case remove:
+		in.value = t.value(t.absent)
+		in.text, _ = t.absent.Str()
+		// The answer 1 says that the key existed, and 0 or false that it did not. Many stores answer true in either case.
+		// And where an absent key has a default, the states of this model do not show whether it exists.
+		existed := op.Out == history.Int(1)
+		wasAbsent := op.Out == history.Int(0) || op.Out == history.False
+		out.known = known && (existed || wasAbsent) && t.absent == history.Null
+		out.value = algo.OneIf(existed)
 	case readAll:
 		elems, _ := op.Out.Elems()
 		for _, e := range elems {
@@ -189,7 +201,7 @@ func textModel(initial string) porcupine.Model {
 		Hash:      func(s any) uint64 { return maphash.String(seed, s.(string)) },
 		Step: func(s, in, out any) (bool, any) {
 			switch op := in.(input); op.kind {
-			case write:
+			case write, remove:
 				return true, op.text
 			case concat:
 				return true, s.(string) + op.text
@@ -226,6 +238,9 @@ func stepRegister(s, in, out any) (bool, any) {
 		return true, op.value
 	case read:
 		return o.value == s.(int), s
+	case remove:
+		existed := s.(int) != op.value
+		return !o.known || existed == (o.value == 1), op.value
 	}
 	applies := s.(int) == op.value
 	if o.known && applies != (o.value == 1) {
