@@ -31,6 +31,10 @@ func samples(ops int, seed uint64) []sample {
 	return append(generatedSamples(ops, seed), simulatedSamples(ops, seed)...)
 }
 
+// hidesOrderOfOutage lists the models that get no history with outages. Their results show the order of the writes in
+// an outage only much later, so it can be too hard to fit those writes into the gaps; see docs/reference/limits.md.
+var hidesOrderOfOutage = []string{"stack"}
+
 func generatedSamples(ops int, seed uint64) (list []sample) {
 	objects := []gen.Shape{
 		{Model: "register"}, {Model: "register", Values: 5}, {Model: "cas-register", Values: 5, Cas: 0.3, FailedCas: 0.5},
@@ -58,6 +62,11 @@ func generatedSamples(ops int, seed uint64) (list []sample) {
 		}
 		shape.Clients, shape.Ops, shape.Reads, shape.Hint, shape.Seed = 16, ops, 0.4, placeHint, seed
 		add("correct", true)
+		if !slices.Contains(hidesOrderOfOutage, shape.Model) {
+			shape.Outages = 3
+			add("outages", true)
+			shape.Outages = 0
+		}
 		shape.Crash = 0.05
 		add("timeouts", true)
 		shape.Slip = "lost"

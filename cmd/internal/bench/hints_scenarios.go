@@ -83,7 +83,8 @@ func suiteScenarios(opts *Options) ([]hintScenario, error) {
 		})
 	}
 	// Stale plants a stale read. Cas is the share of writes that are compare-and-sets, and FailedCas the share of
-	// those that are refused. The models "own-..." are custom models, written as plain Go functions.
+	// those that are refused. Crash lets calls time out one by one, and Outages those of all clients at once. The models
+	// "own-..." are custom models, written as plain Go functions.
 	list = append(list,
 		generatedScenario(hintbench.NeedsSearch, "5 values, 32 clients",
 			gen.Shape{Model: "register", Clients: 32, Values: 5}),
@@ -93,9 +94,13 @@ func suiteScenarios(opts *Options) ([]hintScenario, error) {
 			gen.Shape{Model: "queue", Clients: 16, Values: 5}),
 		generatedScenario(hintbench.NeedsSearch, "5 values, 20% timeouts",
 			gen.Shape{Model: "cas-register", Clients: 32, Values: 5, Cas: .3, FailedCas: .5, Crash: .2}),
+		generatedScenario(hintbench.NeedsSearch, "5 values, outages",
+			gen.Shape{Model: "cas-register", Clients: 32, Values: 5, Cas: .3, FailedCas: .5, Outages: 3}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: bank", gen.Shape{Model: "own-bank", Clients: 16}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: bank, timeouts",
 			gen.Shape{Model: "own-bank", Clients: 16, Crash: .1}),
+		generatedScenario(hintbench.NeedsSearch, "custom model: bank, outages",
+			gen.Shape{Model: "own-bank", Clients: 16, Outages: 3}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: checksum, timeouts",
 			gen.Shape{Model: "own-checksum", Clients: 16, Crash: .1}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: scans, timeouts",
