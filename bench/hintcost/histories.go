@@ -31,9 +31,10 @@ func samples(ops int, seed uint64) []sample {
 	return append(generatedSamples(ops, seed), simulatedSamples(ops, seed)...)
 }
 
-// hidesOrderOfOutage lists the models that get no history with outages. Their results show the order of the writes in
-// an outage only much later, so it can be too hard to fit those writes into the gaps; see docs/reference/limits.md.
-var hidesOrderOfOutage = []string{"stack"}
+// withoutOutages lists the models that get no history with outages. A stack shows the order of an outage's writes only
+// much later, so they cannot be fitted into the gaps; see docs/reference/limits.md. The others would add much to the
+// running time, and the walk along the log decides none of them.
+var withoutOutages = []string{"stack", "register", "own-appends", "own-cache"}
 
 func generatedSamples(ops int, seed uint64) (list []sample) {
 	objects := []gen.Shape{
@@ -62,7 +63,7 @@ func generatedSamples(ops int, seed uint64) (list []sample) {
 		}
 		shape.Clients, shape.Ops, shape.Reads, shape.Hint, shape.Seed = 16, ops, 0.4, placeHint, seed
 		add("correct", true)
-		if !slices.Contains(hidesOrderOfOutage, shape.Model) {
+		if !slices.Contains(withoutOutages, shape.Model) {
 			shape.Outages = 3
 			add("outages", true)
 			shape.Outages = 0
