@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 
@@ -28,13 +29,13 @@ func (c *countingContext) Err() error {
 func TestNoCauseIsNamedAtAFalseDeadEnd(t *testing.T) {
 	effort.Slow(t)
 	subject, oracles := hintedSubject(t, 30_000, "^counter: timeouts, lost update$", "^applied-index$")
-	if name := explain(t.Context(), t, subject, oracles, "read-your-writes"); name == anomaly.AppliedTwice {
+	if name := explain(t.Context(), t, subject, oracles, "read-your-writes").Name; name == anomaly.AppliedTwice {
 		t.Errorf("a lost update is named %q", name)
 	}
 }
 
-// explain returns the name of the violation of s. Only the explanation runs under ctx.
-func explain(ctx context.Context, t *testing.T, s *spec.Subject, oracles []order.Oracle, level string) anomaly.Name {
+// explain explains the violation of s. Only the explanation runs under ctx.
+func explain(ctx context.Context, t *testing.T, s *spec.Subject, oracles []order.Oracle, level string) *anomaly.Anomaly {
 	t.Helper()
 	c := anomaly.Case{Subject: s, Oracles: oracles}
 	c.Level, _ = consistency.LookupLevel(level)
@@ -42,7 +43,7 @@ func explain(ctx context.Context, t *testing.T, s *spec.Subject, oracles []order
 	if err != nil || v.Kind != spec.Violation {
 		t.Fatalf("no violation was found: %v", err)
 	}
-	return c.Explain(ctx, &v.Parts[0]).Name
+	return c.Explain(ctx, &v.Parts[0])
 }
 
 // In these histories, a part with few reads is much harder to decide than the whole.
@@ -50,17 +51,17 @@ func TestHardPartsDoNotDelayAnExplanation(t *testing.T) {
 	effort.Slow(t)
 	const maxQuestions = 600_000
 	for _, row := range []struct {
-		history, oracle, level string
-		want                   anomaly.Name
+		history, oracle, level, cause string
 	}{
-		{"^bank, 4 keys: timeouts, stale read", "^postgres$", "prefix-linearizable", anomaly.StaleRead},
-		{"^set, read whole: timeouts, lost update", "^redisraft$", "sequential", anomaly.LostElement},
+		{"^bank, 4 keys: timeouts, stale read", "^postgres$", "prefix-linearizable", "stale"},
+		{"^set, read whole: timeouts, lost update", "^redisraft$", "sequential", "lost"},
 	} {
 		subject, oracles := hintedSubject(t, 500, row.history, row.oracle)
 		ctx := &countingContext{Context: t.Context()}
-		name := explain(ctx, t, subject, oracles, row.level)
-		if questions := ctx.questions.Load(); name != row.want || questions > maxQuestions {
-			t.Errorf("%v: got %q after %d questions", row, name, questions)
+		a := explain(ctx, t, subject, oracles, row.level)
+		hasCause := slices.ContainsFunc(a.Causes, func(c anomaly.Cause) bool { return c.Kind == row.cause })
+		if questions := ctx.questions.Load(); !hasCause || questions > maxQuestions {
+			t.Errorf("%v: got %q after %d questions", row, a.Conclusion, questions)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/walk"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -52,17 +53,14 @@ func AlongHints(e *cores.Explorer) (s *story.Story) {
 func (d *diagnosis) nameMisplacedValue(s *story.Story) {
 	fits := d.singleChanges.Fits
 	stale, isOld := d.AsStaleResult()
-	isOnlyStale := len(fits) > 0 && fits[0].Kind == repair.Stale &&
-		algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost })
+	othersAreLosses := len(fits) > 0 && algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost })
+	isOnlyStale := othersAreLosses && fits[0].Kind == repair.Stale
 	switch {
 	case s.DoubtsModel, s.Name != taxonomy.Impossible && !isOnlyStale:
 	case isOnlyStale && d.e.Case.ForbidsStaleReads():
 		s.Name = taxonomy.StaleRead
 		s.Stale = &story.Stale{Versions: stale.Depth}
 		s.Detail = wording.InVersions.Count(int64(stale.Depth)) + " behind"
-		if len(fits) > 1 {
-			s.Detail += ", or a lost write"
-		}
 	case isOld:
 		s.Name, s.Detail = taxonomy.HintsAgainstValue, ""
 		if staleness.BoundOf(d.e, s.Culprit) != nil {
@@ -72,6 +70,9 @@ func (d *diagnosis) nameMisplacedValue(s *story.Story) {
 		s.Name = taxonomy.HintsAgainstValue
 		s.NextTest = taxonomy.Advice{Text: "The result would be right after a write that the hints put later. " +
 			"Check that the client gets the hint and the value from the same state."}
+	}
+	if othersAreLosses && len(fits) > 1 && (s.Name == taxonomy.StaleRead || s.Name == taxonomy.Impossible) && !s.DoubtsModel {
+		s.Detail = phrase.JoinNonEmpty(", ", s.Detail, "or a lost write")
 	}
 }
 
