@@ -41,6 +41,11 @@ func (p Pass) WarnIfUntested(ctx context.Context) effects.Changes {
 		return effects.Changes{}
 	}
 	c := effects.New(ctx, p.Subject, p.Raw).Changes(v, len(p.Oracles) > 0)
+	if c.MayShow && p.rewritesOnlySameValues() {
+		const brief = "no key was ever given a second value"
+		v.AddRemarks(remark.NothingChanged.Warning(brief, brief+", although keys were written again, so no read could be "+
+			"stale. Check that the history has the values that tell the writes apart"))
+	}
 	if c.MayShow {
 		return c
 	}
@@ -52,6 +57,31 @@ func (p Pass) WarnIfUntested(ctx context.Context) effects.Changes {
 	kind := remark.NothingChanged.ExcusedIf(p.Subject.View.Read != nil && len(c.Read) > 0)
 	v.AddRemarks(remark.WarningOfNoChange(kind, brief))
 	return c
+}
+
+// rewritesOnlySameValues reports whether some key is written again after its first write has returned, but all writes of
+// a key store the same value, and no hints tell them apart.
+func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
+	v := p.Subject.View
+	if v.Read == nil || p.Subject.Transactional || len(p.Oracles) > 0 {
+		return false
+	}
+	firstWrite := map[int32]int32{}
+	for x := range int32(v.N) {
+		if v.Read[x] || v.Idle[x] {
+			continue
+		}
+		first, isWritten := firstWrite[v.Key[x]]
+		if !isWritten {
+			first = x
+			firstWrite[v.Key[x]] = x
+		}
+		if value := v.Effect(x).Stores; value == history.Absent || value != v.Effect(first).Stores {
+			return false
+		}
+		isRewritten = isRewritten || !v.Info[x] && v.Ret[first] < v.Call[x]
+	}
+	return isRewritten
 }
 
 // warnOfBounds warns of a bound on staleness that no read could have exceeded.

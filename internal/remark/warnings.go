@@ -42,7 +42,7 @@ var (
 		"A flag, an option or a field of the header had no effect.")
 	KeylessOperations = question("keyless-operations", Passes, AnyWindow,
 		"Some operations have no key, and were checked as an object of their own.")
-	LinesSkipped = question("lines-skipped", AnyVerdict, AnyWindow,
+	LinesSkipped = ambiguity("lines-skipped", AnyVerdict, AnyWindow,
 		"Lines of a table or a text log were left out or may be cut off, and the verdict assumes that this hides no operation.")
 	RunFailed = question("run-failed", Passes, AnyWindow,
 		"`convert` was given a run that did not pass, which a check of its output might not show.")
@@ -85,7 +85,7 @@ var (
 	StalenessUnmeasured = unchecked("staleness-unmeasured", Passes, AnyWindow,
 		"`--staleness` could not measure, as without times, or when the budget ran out.")
 	NothingChanged = unchecked("nothing-changed", Passes, EveryWindow,
-		"No call changed a key that was read, so all results are those of the initial state.")
+		"No call changed a key that was read, or the keys were only written again with the same values.")
 	ModelAcceptsAnything = unchecked("model-accepts-anything", Passes, AnyWindow,
 		"The results of an operation vary, and a custom model seems to accept any of them.")
 	RacesUntested = unchecked("races-untested", Passes, AnyWindow,

@@ -6,6 +6,7 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -80,6 +81,11 @@ func callOf(done *event, read bool) event {
 // decideRealTime decides what real time means in a file whose calls were invented. Nothing shows which operations
 // overlapped, so there is no real time, unless the user vouches for the order of the lines with --order file.
 func (b *builder) decideRealTime() {
+	field := b.fieldThatMayBeATime()
+	if field != "" {
+		b.rep.warnEitherWay("the file has no invocations, and its field %q is not read as a time; if it is one, write a line "+
+			"for each call too, or name the fields of JSON with --map", field)
+	}
 	if b.opts.Order == "file" {
 		b.rep.warn("the file has no invocations; with --order file, each operation is assumed to start just before " +
 			"it completes")
@@ -88,7 +94,27 @@ func (b *builder) decideRealTime() {
 	// This makes the builder call eraseTimes. The erased times must then decide the order, and not the lines.
 	b.noClock = true
 	b.rep.Order = history.ByTime
-	b.rep.warn("the file has no invocations, so it does not show real time; if no operations overlapped, use --order file")
+	if field == "" {
+		b.rep.warn("the file has no invocations, so it does not show real time; if no operations overlapped, use --order file")
+	}
+}
+
+// fieldThatMayBeATime returns the name of a field that Jepsen does not define, and that may hold a time, or else "".
+func (b *builder) fieldThatMayBeATime() string {
+	for i := range b.events.n {
+		if ev := b.events.at(i); ev.kind == evOK && ev.own != nil && ev.own.saidFields != nil {
+			if at := slices.IndexFunc(ev.own.extra, func(h history.Hint) bool { return mayBeATime(h.Value) }); at >= 0 {
+				return ev.own.extra[at].Name
+			}
+		}
+	}
+	return ""
+}
+
+// mayBeATime reports whether v is a number, or a text that starts with a digit, as dates and durations do.
+func mayBeATime(v history.Value) bool {
+	text := fName(v)
+	return text != "" && isDigit(text[0])
 }
 
 // eraseTimes puts every operation at time 0, which is how a history says that it has no real time

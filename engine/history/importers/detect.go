@@ -143,13 +143,15 @@ func detectObject(src *source, text string) (name, why string, err error) {
 
 // isJepsenEvent reports whether a JSON object is an event as Jepsen records it. Many other logs have a field "type"
 // too, and must not get Jepsen's defaults. So its value must be one of Jepsen's. If the object has fields that Jepsen
-// does not define, it must also name its process and its operation in Jepsen's way.
+// does not define, it must also name its process and its operation in Jepsen's way. And if such a field may be a time,
+// the first event must be no completion, or else the rows are probably whole operations with their own times.
 func isJepsenEvent(es []entry) bool {
-	var isTyped, hasProcess, hasOperation, hasOthers bool
+	var isTyped, isCompletion, hasProcess, hasOperation, hasOthers, hasOwnTime bool
 	for i := range es {
 		switch e := &es[i]; e.key {
 		case "type":
 			_, isTyped = kinds[e.name()]
+			isCompletion = e.name() == "ok" || e.name() == "fail"
 		case "process":
 			hasProcess = true
 			hasOperation = hasOperation || e.name() == "nemesis" // its events need no name
@@ -160,9 +162,10 @@ func isJepsenEvent(es []entry) bool {
 		case "time", "index", "error":
 		default:
 			hasOthers = true
+			hasOwnTime = hasOwnTime || mayBeATime(e.val())
 		}
 	}
-	return isTyped && (!hasOthers || hasProcess && hasOperation)
+	return isTyped && (!hasOthers || hasProcess && hasOperation) && !(isCompletion && hasOwnTime)
 }
 
 // detectArray identifies a JSON array by its first object.

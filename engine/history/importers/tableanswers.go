@@ -99,7 +99,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 		}
 		out = status.holding(answers[meaning])
 	case meaning == "accepted" && (orNull(out.v) != history.Null || returnsOldValue(name)):
-	case meaning == "accepted" && d.txns != nil && d.onlyReads(f): // a count of rows would be taken for the value
+	case meaning == "accepted" && d.operationNamed(f).kind.Finds(): // true, or a count of rows, would be taken for the value
 		d.warnOnce("accepted read", d.rep.warnEitherWay, "the read on line %d has no value, although its status is "+
 			"mapped with accepted.%s=; log the value, or if an empty cell means that it found nothing, use ok.%[2]s= "+
 			"and nil= instead", row.line, row.name)
@@ -108,6 +108,7 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 	case meaning == "accepted":
 		out = status.holding(history.True)
 	case meaning == "missing" && d.onlyReads(f):
+		d.doubtValueOfMiss(out.v, row.line)
 		out = status.holding(history.Null)
 	case meaning == "missing" && d.opts.Model == "kv" && name != "delete":
 		// Whatever the operation would have done, it changed nothing and found the key absent.

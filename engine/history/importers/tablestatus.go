@@ -79,6 +79,7 @@ func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out
 		}
 		return mapped, out
 	case notFound && reads:
+		r.doubtValueOfMiss(out, line)
 		return evOK, history.Null
 	case notFound && deletes:
 		return evOK, answer

@@ -48,9 +48,22 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 		return out, r.fail(found, "found", "%s is not true or false", orNone(found.text))
 	}
 	if !yes {
+		r.doubtValueOfMiss(out.v, row.line)
 		out.v = history.Null
 	}
 	return out, nil
+}
+
+// doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same. A word for nothing is
+// none, and neither is the zero value that Go returns beside a miss.
+func (r *tableReader) doubtValueOfMiss(out history.Value, line int32) {
+	word := history.WordOf(out)
+	isNothing := word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(out)
+	if !isNothing && !isRefusal(out) {
+		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
+			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
+			line, orNone(out.Text()))
+	}
 }
 
 // output is what a row says that an operation returned, in the same way.

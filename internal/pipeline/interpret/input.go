@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -112,15 +111,10 @@ func (input *Input) StatedAnswers(o *settings.Options) reading.Answers {
 	ofHeader, _ := reading.ParseAnswers(input.Claim.Answers)
 	applied, _ := reading.ParseAnswers(input.Claim.AppliedAnswers)
 	stated := ofFlag
-	for i, s := range ofHeader {
-		// Pinyon stores a stated success and refusal as false=value and then true=value. It always writes fail_cas too,
-		// and names the operation in each statement.
-		refusal := ofHeader[:i].About(s.Operation).For(history.False)
-		mayBeStored := input.Claim.FailCas != "" && strings.Contains(input.Claim.Answers, s.String())
-		isDerived := mayBeStored && s.Result == "true" && refusal != nil && refusal.Meaning == reading.Value
-		if !isDerived && !ofHeader.IsLeftByConversion(s) {
-			stated = algo.AppendNew(stated, s)
-		}
+	if input.Claim.ConvertedFrom == "" { // otherwise the conversion has derived them from the applied ones
+		stated = algo.AppendNew(stated, algo.Filter(ofHeader, func(s reading.Statement) bool {
+			return !ofHeader.IsLeftByConversion(s)
+		})...)
 	}
 	return algo.AppendNew(stated, applied...)
 }
