@@ -247,19 +247,6 @@ func TestDryRunListsColumnsThatSomeOperationsDrop(t *testing.T) {
 	}
 }
 
-func TestIncrementsWithOneColumn(t *testing.T) {
-	for read, isClear := range map[string]bool{"": true, "5,6,a,get,k,3\n": true, "5,6,a,get,k,2\n": false} {
-		path := tableFile(t, "s,e,p,op,k,v\n1,2,a,incr,k,1\n3,4,a,incr,k,2\n"+read)
-		o := pipeline.Options{Model: "kv"}
-		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
-		r, err := fileAllowing(t.Context(), path, o)
-		if isRefused := err != nil && strings.Contains(err.Error(), "amount or the new count"); isRefused == isClear ||
-			isClear && (err != nil || r.Kind == spec.Violation) {
-			t.Errorf("with %q: got %v, %v", read, r.Kind, err)
-		}
-	}
-}
-
 func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 	path := tableFile(t, `{"pinyon":"history","version":1}
 {"process":0,"f":"put","in":{"key":"k","val":"a","$x":2},"out":{"revision":2},"invoke":1,"return":2,"outcome":"ok"}
@@ -340,8 +327,6 @@ func TestMappedTablesAreNotMisread(t *testing.T) {
 		{name: "a mapped word in logfmt", mapping: plain + ",node=word1", log: spaces},
 		{name: "an empty cell in logfmt", mapping: plain, log: "s=1 e=2 p=a op=get k=k v=\n", refusal: "add nil="},
 		{name: "an empty cell as null", mapping: plain + ",nil=", log: "s=1 e=2 p=a op=get k=k v=\n"},
-		{name: "counts that go back in time", mapping: plain, log: "s,e,p,op,k,v\n5,6,a,incr,k,1\n1,2,b,incr,k,2\n",
-			refusal: "amount or the new count"},
 		{name: "counts that go up in time", mapping: plain, log: "s,e,p,op,k,v\n5,6,a,incr,k,2\n1,2,b,incr,k,1\n",
 			warning: "is read as its amount"},
 	} {

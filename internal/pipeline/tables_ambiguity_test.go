@@ -63,7 +63,7 @@ func TestCellsAreReadByTheirOperation(t *testing.T) {
 	})
 	const counts = "1,incr,k,1; 1,incr,k,2; 1,get,k,2"
 	untimedCalls.check(t, []tableCase{
-		{name: "amount or reply", rows: counts, want: "refused", says: "increment-and-get"},
+		{name: "amount or reply", rows: counts, want: "violation", says: "column-guessed"},
 		{name: "reply", rows: counts, mapping: "op.incr=increment-and-get", want: "consistent"},
 		{name: "amount", rows: counts, mapping: "op.incr=incr-by", want: "violation"},
 		{name: "alias", rows: "1,add,,5; 1,add,,6; 1,remove,,6", options: withModel("queue"), want: "violation"},

@@ -23,7 +23,7 @@
 package importers
 
 // Start reading at importers.go, then detect.go, event.go and build.go. Most other files read one format. For tables,
-// start at table.go, and for logs of statements at tablesql.go.
+// start at table.go and rule.go, and for logs of statements at tablesql.go.
 //
 // Glossary of names in source.go, event.go, build.go, table.go, mapping.go and the readers of the formats, whose own
 // comments are brief:
@@ -55,6 +55,7 @@ package importers
 //     the file.
 //   - Mapping.columns lists the columns that are assigned to each name, and Mapping.ops maps the names of operations
 //     to their new ones.
+//   - rule, always named u: how to read all rows with one operation and status. r.ruleOf(row, f) returns it.
 //   - tableReader, always named r: reads the rows. r.m is the mapping, r.rep the report, and r.x the intervals, with
 //     one operation for each row. r.get(row, name) returns the cell that the mapping assigns to a name, and
 //     r.fail(cell, name, ...) makes an error about a cell, where name is the mapping's name for its column.

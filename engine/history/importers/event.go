@@ -44,9 +44,9 @@ type event struct {
 
 // saidFields are what most events do not say; apart because events are many.
 type saidFields struct {
-	err    string         // the text of :error
-	extra  []history.Hint // fields that are not Jepsen's own
-	status string         // in a table: a status that is an answer, see tablestatus.go
+	err   string         // the text of :error
+	extra []history.Hint // fields that are not Jepsen's own
+	rule  *rule          // in a table: that of a completion whose status is a refusal or a miss
 }
 
 // say returns these fields, to be set.

@@ -409,9 +409,6 @@ func (m *Mapping) word(cell string, names ...string) string {
 
 // outcomeWord is word for the outcomes and the other names given. It returns "ok" for accepted and refused.
 func (m *Mapping) outcomeWord(cell string, others ...string) string {
-	if outcome := settledOutcome(cell); outcome != "" {
-		return outcome
-	}
 	if m.answerWord(cell) != "" {
 		return "ok"
 	}

@@ -22,7 +22,7 @@ type tableReader struct {
 	opts        *Options
 	rep         *Report
 	x           *intervals // rows that are operations
-	kind        rowKind
+	kind        tableKind
 	txns        *tableTxns        // nil: rows are not statements
 	fields      [128][]tableField // by their first letter, which is faster than hashing
 	events      eventList         // rows that are events
@@ -36,17 +36,14 @@ type tableReader struct {
 	warned      map[string]bool   // see warnOnce
 	opNames     map[string]string // by the text of their cells
 
-	versionAt   map[string]int            // see Mapping.versionIndex; for in and out
-	echoes      bool                      // see writesEcho
-	decimals    tableDecimals             // see tabledecimal.go
-	timestamps  []int64                   // by row, if rows have one time each, with or without a latency
-	statuses    map[string]history.Result // see meaningOfStatus
-	outcomes    map[string]string         // the results of Mapping.outcomeWord
-	firstStatus map[string]cell           // by operation; see checkStatus
-	lastCall    perProcess[string]        // the operation that each process called last, for checkStatus
-	deriver     *deriver                  // nil unless the mapping needs one
-
-	sharesAmounts bool // some increment has one cell for its input and its output; see checkAmounts
+	versionAt   map[string]int     // see Mapping.versionIndex; for in and out
+	echoes      bool               // see writesEcho
+	decimals    tableDecimals      // see tabledecimal.go
+	timestamps  []int64            // by row, if rows have one time each, with or without a latency
+	rules       map[rowKind]*rule  // see ruleFor
+	firstStatus map[string]cell    // by operation; see checkStatus
+	lastCall    perProcess[string] // the operation that each process called last, for checkStatus
+	deriver     *deriver           // nil unless the mapping needs one
 }
 
 // tableField is a name of the mapping, prepared for reading many rows.
@@ -99,24 +96,23 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	}
 }
 
-// rowKind says what the rows of a table without txn= are taken for.
-type rowKind uint8
+// tableKind says what the rows of a table without txn= are taken for.
+type tableKind uint8
 
 const (
-	mappedRows rowKind = iota // what the mapping says
-	unsureRows                // the same, until one is a select, begin, commit or rollback
+	mappedRows tableKind = iota // what the mapping says
+	unsureRows                  // the same, until one is a select, begin, commit or rollback
 	statementRows
 )
 
-func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
+func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
 	r := &tableReader{kind: rows, src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
 	r.opts = o
 	r.warned = map[string]bool{}
 	r.took.unix = notUnix
 	r.clockError = o.ClockError
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
-	r.statuses = map[string]history.Result{}
-	r.outcomes = map[string]string{}
+	r.rules = map[rowKind]*rule{}
 	r.firstStatus = map[string]cell{}
 	r.decimals = tableDecimals{byText: map[string]int{}, asText: decimalsAreText}
 	if more := o.additions; more != nil {
@@ -172,7 +168,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		return nil, err
 	}
 	if r.txns == nil { // the keys of statements were checked before these were joined
-		if err := cmp.Or(r.checkKeys(h), r.checkAmounts(h)); err != nil {
+		if err := r.checkKeys(h); err != nil {
 			return nil, err
 		}
 		if err := r.translateStatements(h); err != nil {
@@ -408,35 +404,44 @@ func (r *tableReader) isNull(c cell, name string, several bool) bool {
 	return slices.ContainsFunc(r.nullWords, func(word string) bool { return strings.EqualFold(word, c.text) })
 }
 
-// common reads what operations and invocations share.
-func (r *tableReader) common(row *tableRow) (process, key, in history.Value, f string, err error) {
+// operationName returns the operation of a row that is a call, as the model has it.
+func (r *tableReader) operationName(row *tableRow) (string, error) {
+	f, err := r.name(row)
+	if f != "" || err != nil {
+		return f, err
+	}
+	switch in, err := r.get(row, "in"); {
+	case err != nil:
+		return "", err
+	case in.isSteps() || in.text == "[]" && r.m.columns["f"] == nil:
+		return "txn", nil
+	case r.m.columns["f"] == nil:
+		return "", r.fail(in, "in", `the mapping names no column for f, the operation, and %s is not a transaction such `+
+			`as [["w","x",1]]`, orNone(in.text))
+	}
+	return "", r.fail(cell{line: int(row.line)}, "f", "the row names no operation")
+}
+
+// call reads who has called the operation of a row, and with what.
+func (r *tableReader) call(row *tableRow, u *rule) (process, key, in history.Value, err error) {
 	var cells [3]cell
 	for i, name := range [...]string{"process", "key", "in"} {
 		if cells[i], err = r.get(row, name); err != nil {
-			return process, key, in, f, err
+			return process, key, in, err
 		}
 	}
 	process = cells[0].process()
-	switch f, err = r.name(row); {
-	case f != "" || err != nil:
-	case cells[2].isSteps() || cells[2].text == "[]" && r.m.columns["f"] == nil:
-		f = "txn"
-	case r.m.columns["f"] == nil:
-		err = r.fail(cells[2], "in", `the mapping names no column for f, the operation, and %s is not a transaction such as [["w","x",1]]`, orNone(cells[2].text))
-	default:
-		err = r.fail(cell{line: int(row.line)}, "f", "the row names no operation")
-	}
 	key = cells[1].v
-	in = r.input(f, cells[2])
-	if r.txns == nil && (f == "scan" || f == "list") {
+	in = r.input(u, cells[2])
+	if r.txns == nil && (u.f == "scan" || u.f == "list") {
 		switch {
 		case orNull(in) == history.Null && isRange(key):
-			return process, history.Absent, key, f, err // models take the range as the input
+			return process, history.Absent, key, nil // models take the range as the input
 		case key == history.Null:
 			key = history.Absent
 		}
 	}
-	return process, key, in, f, err
+	return process, key, in, nil
 }
 
 // process is the client that a cell names. Rows with a null there are not all one
@@ -454,6 +459,9 @@ func (c cell) process() history.Value {
 // name reads the name of the operation, as the model has it; "" where there is none.
 func (r *tableReader) name(row *tableRow) (string, error) {
 	c, err := r.get(row, "f")
+	if r.deriver == nil {
+		row.name = c.text
+	}
 	if err != nil || c.v == history.Absent {
 		return "", err
 	}
@@ -515,60 +523,64 @@ func (r *tableReader) statementOf(c cell) (string, error) {
 
 // operation reads a row that is an operation.
 func (r *tableReader) operation(row *tableRow) error {
-	process, key, in, f, err := r.common(row)
+	f, err := r.operationName(row)
 	if err != nil {
 		return err
 	}
-	if r.txns != nil {
-		f = r.withCondition(row, f)
-		// A consumer of a stream commits offsets, which is not the end of a transaction.
-		if r.opts.Model == streamModel && f == "commit" && r.namesOffsets(row, key) {
-			f = "commit-offsets"
-			cell, _ := r.get(row, "in")
-			in = cell.v
-		}
-	}
-	op := rawOp{F: f, Key: key.Label(), In: in}
+	var op rawOp
 	var hasReturn bool
 	if op.Invoke, op.Return, hasReturn, err = r.span(row); err != nil {
 		return err
 	}
-	k, named, err := r.outcome(row)
+	row.lacksReturn = !hasReturn
+	if r.txns != nil {
+		f = r.withCondition(row, f)
+		// A consumer of a stream commits offsets, which is not the end of a transaction.
+		if r.opts.Model == streamModel && f == "commit" && r.namesOffsets(row) {
+			f = "commit-offsets"
+		}
+	}
+	u := r.ruleOf(row, f)
+	process, key, in, err := r.call(row, u)
 	if err != nil {
 		return err
 	}
+	f = u.f
+	op.F = f
+	op.Key = key.Label()
+	op.In = in
+	op.Outcome = u.outcome.outcome()
 	switch {
-	case !named && !hasReturn:
-		k = evInfo
-	case k != evInfo && !hasReturn:
-		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", k.outcome())
-	case k == evInfo && hasReturn && !r.m.noClock:
+	case u.isUnmapped:
+		return r.unmappedStatus(row)
+	case u.outcome != evInfo && !hasReturn:
+		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", op.Outcome)
+	case u.outcome == evInfo && hasReturn && !r.m.noClock:
 		r.rep.Dropped["return time of a pending operation"]++
 	}
-	if op.Outcome = k.outcome(); k == evOK {
-		c, err := r.result(row, f)
+	r.raiseDoubt(row, u)
+	if u.outcome == evOK {
+		c, err := r.resultCell(row, u)
 		if err != nil {
 			return err
 		}
-		op.Out = r.output(f, c)
-		if err := r.checkStatus(row, f, op.Out); err != nil {
+		op.Out = r.output(u, c)
+		if !c.isFinal {
+			err = r.checkStatus(row, u, f, op.Out)
+		}
+		if err != nil {
 			return err
 		}
 	}
-	status := cmp.Or(r.answerStatus(row), r.notFoundError(row, f))
-	if status != "" && (hasReturn || k == evInfo) {
-		k, op.Out = r.applyStatus(f, status, row.line, k, op.Out)
-		op.Outcome = k.outcome()
-	}
 	if f == "commit" && r.txns != nil {
-		if op.F, err = r.readCommit(row, &op); err != nil {
+		if op.F, err = r.readCommit(row, u); err != nil {
 			return err
 		}
 	}
 	if err := r.extras(row, &op); err != nil {
 		return err
 	}
-	if !named && k == evOK && op.Error != "" && status == "" {
+	if !u.hasOutcome && u.outcome == evOK && op.Error != "" && !u.saysNo() {
 		if r.txns != nil && op.F != "abort" && orNull(op.Out) == history.Null && !r.m.oneColumn() {
 			return r.fail(cell{line: int(row.line)}, "error", "this %s has an error, and neither a result nor an "+
 				"outcome; map a column with outcome= that says fail if it had no effect, or info if that is unknown", f)
@@ -576,17 +588,25 @@ func (r *tableReader) operation(row *tableRow) error {
 		r.warnOfErrorWithoutOutcome(row.line)
 	}
 	r.x.add(process, op, row.line)
-	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsConditional(f) && op.Error == ""
+	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = u.outcome == evFail && history.IsConditional(f) && op.Error == ""
 	if r.txns != nil {
 		return r.statement(row, op.F)
 	}
 	return nil
 }
 
+// raiseDoubt warns of a row if its rule may misread it.
+func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
+	if u.doubt != nil {
+		out, _ := r.get(row, "out") // an error is reported when the output is read
+		u.doubt(out)
+	}
+}
+
 // readCommit returns "commit", or "abort" if the result of the commit says that it rolled back.
-func (r *tableReader) readCommit(row *tableRow, op *rawOp) (string, error) {
+func (r *tableReader) readCommit(row *tableRow, u *rule) (string, error) {
 	result, err := r.get(row, "out")
-	if op.Outcome != history.OK {
+	if u.outcome != evOK {
 		if strings.EqualFold(result.text, "rollback") {
 			return "abort", nil
 		}
@@ -595,12 +615,12 @@ func (r *tableReader) readCommit(row *tableRow, op *rawOp) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if status := r.answerStatus(row); status != "" {
-		if r.m.answerWord(status) != "" {
+	if u.saysNo() {
+		status, _ := r.get(row, "outcome")
+		if u.meaning == "refused" && (u.isOwn || r.m.answerWord(status.text) != "") {
 			return "abort", nil
 		}
-		at, _ := r.get(row, "outcome")
-		return "", r.fail(at, "outcome", "the status %s says that this commit was refused; map it with fail=", status)
+		return "", r.fail(status, "outcome", "the status %s says that this commit was refused; map it with fail=", status.text)
 	}
 	if word := r.m.answerWord(result.text); word != "" {
 		return map[string]string{"accepted": "commit", "refused": "abort"}[word], nil
@@ -715,24 +735,4 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 	}
 	op.Hints = latestHints(op.Hints)
 	return r.readRequest(row, op)
-}
-
-// outcome reads a word for an outcome; where there is none, k is evOK and named is false.
-func (r *tableReader) outcome(row *tableRow) (k kind, named bool, err error) {
-	c, err := r.get(row, "outcome")
-	if err != nil || r.m.columns["outcome"] == nil && c.text == "" { // with pair=, a status needs no column
-		return evOK, false, err
-	}
-	word, isKnown := r.outcomes[c.text]
-	if !isKnown {
-		word = r.m.outcomeWord(c.text)
-		r.outcomes[strings.Clone(c.text)] = word
-	}
-	if word != "" {
-		return kinds[word], true, nil
-	}
-	if c.text == "" || c.v == history.Null {
-		return evOK, false, nil
-	}
-	return 0, false, r.unmappedStatus(c)
 }

@@ -47,7 +47,7 @@ func (r *tableReader) operationOf(row *tableRow) string {
 
 // isAnswered reports whether the status of a row, if it has one, is neither a failure nor a timeout.
 func (d *deriver) isAnswered(row *tableRow) bool {
-	return cmp.Or(d.m.outcomeWord(row.derived.cell("outcome").text), "ok") == "ok"
+	return d.ruleOf(row, d.operationOf(row)).outcome == evOK
 }
 
 // hasReturned reports whether a row is answered, and has the time of its return or a latency.
@@ -59,10 +59,9 @@ func (d *deriver) hasReturned(row *tableRow) bool {
 
 // hadNoEffect reports whether a write certainly changed nothing.
 func (d *deriver) hadNoEffect(row *tableRow) bool {
+	u := d.ruleOf(row, d.operationOf(row))
 	out, _ := d.get(row, "out")
-	outcome := d.m.outcomeWord(row.derived.cell("outcome").text)
-	isRefused := d.answerStatus(row) != "" || isRefusal(out.v)
-	return outcome == "fail" || outcome != "info" && isRefused
+	return u.outcome == evFail || u.outcome == evOK && (u.saysNo() || isRefusal(u.result(out).v))
 }
 
 // learnVersion notes the version that a row shows for the value that it read or wrote.
@@ -71,11 +70,12 @@ func (d *deriver) learnVersion(row *tableRow) error {
 		return err
 	}
 	key, _ := d.get(row, "key")
-	value, _ := d.get(row, "out")
+	u := d.ruleOf(row, d.operationOf(row))
+	out, _ := d.get(row, "out")
+	value := u.result(out)
 	version, _ := d.get(row, "version")
-	f := d.operationOf(row)
-	isWrite := !d.onlyReads(f)
-	if f == "exists" || d.skips(row) || isWrite && d.hadNoEffect(row) {
+	isWrite := !d.onlyReads(u.f)
+	if u.f == "exists" || d.skips(row) || isWrite && d.hadNoEffect(row) {
 		return nil
 	}
 	if isWrite {
@@ -122,12 +122,13 @@ func (d *deriver) learnVersion(row *tableRow) error {
 func (d *deriver) applyCondition(row *tableRow) error {
 	condition, _ := d.get(row, "if")
 	ifAbsent, _ := d.get(row, "if-absent")
-	f := d.operationOf(row)
+	u := d.ruleOf(row, d.operationOf(row))
+	f := u.f
 	if f == "exists" && d.opts.Model == "kv" {
-		return d.translateExists(row)
+		return d.translateExists(row, u)
 	}
 	if f == "get-and-add" && d.opts.Model == "kv" {
-		d.translateGetAndAdd(row)
+		d.translateGetAndAdd(row, u)
 	}
 	if d.onlyReads(f) {
 		return nil
@@ -154,11 +155,14 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	}
 	at, _ := d.get(row, "f")
 	in, _ := d.get(row, "in")
+	if u.skipsInput {
+		in = cell{line: in.line}
+	}
 	switch operation := d.operationNamed(f); {
 	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
 		row.derived.set("f", at.holding(history.String("compare-and-delete")))
-		row.derived.set("in", in.holding(expected))
-		d.keepAnswerOfDelete(row, in, expected)
+		row.derived.set("in", in.holding(expected).final())
+		d.keepAnswerOfDelete(row, u, in, expected)
 	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
 			"with op.%s=", orNone(at.text), opName(at.text))
@@ -166,37 +170,36 @@ func (d *deriver) applyCondition(row *tableRow) error {
 		row.derived.set("f", at.holding(history.String("put-if-absent")))
 	default:
 		row.derived.set("f", at.holding(history.String("cas")))
-		row.derived.set("in", in.holding(history.Array(expected, orNull(in.v))))
+		row.derived.set("in", in.holding(history.Array(expected, orNull(in.v))).final())
 	}
 	return nil
 }
 
 // keepAnswerOfDelete makes the shared cell of a conditional delete its result, since a delete stores nothing. But the
 // cell may also be a filler, or repeat the value that the delete expected.
-func (d *deriver) keepAnswerOfDelete(row *tableRow, shared cell, expected history.Value) {
-	out, _ := d.get(row, "out")
+func (d *deriver) keepAnswerOfDelete(row *tableRow, u *rule, shared cell, expected history.Value) {
 	isFiller := orNull(shared.v) == history.Null || shared.text == "" || shared.text == "-" || looksNull(shared)
 	switch {
-	case !d.sharesCell(row), isFiller, out.isResult, !d.isAnswered(row), d.answerStatus(row) != "":
+	case !u.isShared, d.txns != nil, isFiller, u.outcome != evOK, u.meaning != "":
 	case shared.v == expected, shared.v.Kind() == expected.Kind() && isRefusal(shared.v):
 		d.doubtEcho(shared.v, row.line)
 	default:
-		shared.isResult = true
-		row.derived.set("out", shared)
+		row.derived.set("out", shared.final())
 	}
 }
 
 // translateExists turns a test for a key, such as HTTP's HEAD, into what the model kv has for each answer: a get that
 // found nothing, or the name of the key in a listing.
-func (d *deriver) translateExists(row *tableRow) error {
+func (d *deriver) translateExists(row *tableRow, u *rule) error {
 	at, _ := d.get(row, "f")
 	out, _ := d.get(row, "out")
+	out = u.result(out).final()
 	answer := history.ResultOf(out.v)
 	switch {
-	case !d.isAnswered(row), d.answerStatus(row) != "", isRefusal(out.v):
+	case u.outcome != evOK, u.saysNo(), isRefusal(out.v):
 		row.derived.set("f", at.holding(history.String("get")))
 		row.derived.set("out", out.holding(history.Null))
-	case answer == history.ResultSucceeded, out.v == history.Absent && row.derived.cell("outcome").text != "":
+	case answer == history.ResultSucceeded, out.v == history.Absent && u.hasOutcome:
 		row.derived.set("f", at.holding(history.String("listed-name")))
 		row.derived.set("out", out.holding(history.True))
 	default:
@@ -207,9 +210,11 @@ func (d *deriver) translateExists(row *tableRow) error {
 
 // translateGetAndAdd turns an addition that returns the old count into the model kv's, which returns the new one. If
 // the cells are no integers of a usual size, it leaves the row for the model to refuse.
-func (d *deriver) translateGetAndAdd(row *tableRow) {
+func (d *deriver) translateGetAndAdd(row *tableRow, u *rule) {
 	in, _ := d.get(row, "in")
 	out, _ := d.get(row, "out")
+	in.v = d.input(u, in)
+	out = u.result(out)
 	amount, hasAmount := cmp.Or(in.v, history.Int(1)).Int64()
 	old, hasOld := out.v.Int64()
 	if in.v == history.Null {

@@ -20,12 +20,6 @@ import (
 // namesByOperation are the names that may have a column of their own for one operation, as in out.get=value.
 var namesByOperation = []string{"process", "key", "in", "out", "if", "version", "prefix", "receipt"}
 
-// anyOtherStatus stands in ok=, fail= or info= for every status that the mapping does not list.
-const anyOtherStatus = "*"
-
-// notFoundStatus replaces the statuses of missing=.
-const notFoundStatus = "not found"
-
 // assignDerived takes the assignments of this file that name columns, and reports whether name is one of them.
 func (m *Mapping) assignDerived(name, value string) bool {
 	base, op, isForOne := strings.Cut(name, ".")
@@ -84,9 +78,6 @@ func (m *Mapping) completeDerived() {
 	if m.columns["pair"] != nil && m.columns["type"] != nil {
 		m.columns["direction"] = m.columns["type"]
 		delete(m.columns, "type")
-	}
-	if m.words["missing"] != nil {
-		m.words["ok"] = append(m.words["ok"], notFoundStatus)
 	}
 	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" || m.words["skip"] != nil ||
 		m.word(anyOtherStatus, "ok", "fail", "info") != "" ||
@@ -263,46 +254,8 @@ func (d *deriver) derive(row *tableRow) error {
 		}
 		row.derived.set("in", prefix.holding(object("prefix", history.String(prefix.text))))
 		row.derived.set("key", prefix.holding(history.Absent))
-		if out, err := d.get(row, "out"); err == nil {
-			out.isResult = true
-			row.derived.set("out", out)
-		}
 	}
-	d.splitSharedCell(row)
-	return d.deriveStatus(row)
-}
-
-// splitSharedCell gives a cell that the mapping names for both the input and the output of a row to one of them: to
-// the one that is assigned for this operation alone, or else to the one that the operation needs.
-// The value that a write stores is no result, even if it looks like a refusal, as 0 and false do.
-func (d *deriver) splitSharedCell(row *tableRow) {
-	if !d.sharesCell(row) {
-		return
-	}
-	f := d.operationOf(row)
-	own := d.m.ownNames[row.name]
-	shared, _ := d.get(row, "in") // an error is reported when the row is read
-	nothing := cell{line: int(row.line)}
-	switch {
-	case shared.isSteps(), isTransaction(f), isScan(f): // the cell may hold both what was asked and what was found
-	case own["out"] != "" && own["in"] == "":
-		row.derived.set("in", nothing)
-	case own["in"] != "" && own["out"] == "":
-		row.derived.set("out", nothing)
-	case d.columnHoldsResult(d.operationNamed(f)):
-		row.derived.set("in", nothing)
-	case !d.onlyReads(f) && f != "exists":
-		d.sharesAmounts = d.sharesAmounts || amountNames[f][0] != ""
-		row.derived.set("out", nothing)
-	}
-}
-
-// sharesCell reports whether the mapping names one cell for the input and the output of a row. That does not count for
-// events, which have a row for the result, nor for statements, which have their own rules for an echo.
-func (d *deriver) sharesCell(row *tableRow) bool {
-	in, out := d.m.columnsFor("in", row.name), d.m.columnsFor("out", row.name)
-	return len(in) == 1 && len(out) == 1 && in[0].text == out[0].text &&
-		d.x != nil && d.txns == nil && d.m.columns["statement"] == nil
+	return d.chooseStatus(row)
 }
 
 // deriveName sets row.name to the name of the operation in the file, followed by the options that f.NAME= maps.
@@ -348,8 +301,8 @@ func printedValue(c cell) cell {
 	return c
 }
 
-// deriveStatus chooses the first filled column of outcome=, and applies missing= and anyOtherStatus to it.
-func (d *deriver) deriveStatus(row *tableRow) error {
+// chooseStatus takes the first filled column of outcome= for the status of a row.
+func (d *deriver) chooseStatus(row *tableRow) error {
 	status := cell{line: int(row.line)}
 	if own := d.m.ownNames[row.name]["outcome"]; d.m.columns[own] != nil {
 		d.m.byOperation[own] = true
@@ -370,18 +323,13 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 			return err
 		}
 	}
-	row.status = status.text
-	if meaning := d.ownMeaning(row, row.name, status.text); meaning != "" {
-		d.settle(row, status, meaning)
-		return nil
-	}
-	switch word := history.WordOfText(status.text); {
-	case d.m.word(status.text, "missing") != "":
-		status.text = notFoundStatus
-	case word == history.WordRefusal, word == history.WordConflict, word == history.WordNotFound:
-		// These are answers, which the mapping's word for any other status must not erase.
-	case status.text != "" && d.m.outcomeWord(status.text) == "" && d.m.outcomeWord(anyOtherStatus) != "":
-		status.text = anyOtherStatus
+	row.lacksReturn = false
+	if _, hasWords := d.m.ownOperations[row.name]; hasWords {
+		d.m.ownOperations[row.name] = true
+		if status.text == "" && !d.m.noClock {
+			_, hasReturn, _ := d.time(row, d.timeName()) // an error is reported when the row is read
+			row.lacksReturn = !hasReturn
+		}
 	}
 	row.derived.set("outcome", status)
 	return nil
@@ -443,5 +391,11 @@ func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cel
 func (c cell) holding(v history.Value) cell {
 	c.v = v
 	c.text = fName(orNull(v))
+	return c
+}
+
+// final returns c as a cell that the rule of its row leaves alone.
+func (c cell) final() cell {
+	c.isFinal = true
 	return c
 }

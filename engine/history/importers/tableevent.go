@@ -34,23 +34,42 @@ func (r *tableReader) event(row *tableRow) error {
 	if op.Node != "" {
 		own.node = history.String(op.Node)
 	}
-	what := r.m.outcomeWord(c.text, "start", "end")
-	if what == "start" {
-		ev.process, own.key, own.in, ev.f, err = r.common(row)
-		own.noIn = own.in == history.Absent
-		ev.share()
-		if ev.process == history.Absent && err == nil {
-			err = r.fail(cell{line: int(row.line)}, "process", "the row names no process")
-		}
-		if r.m.words["ok"] != nil {
-			r.lastCall.set(ev.process, ev.f)
-		}
-		r.events.add(ev)
+	switch r.m.outcomeOfType(c.text) {
+	case "":
+		return r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=, or with "+
+			"skip= if the row is no event", orNone(c.text))
+	case "start":
+		err = r.invocation(row, &ev)
+	default:
+		err = r.completion(row, &ev)
+	}
+	ev.share()
+	r.events.add(ev)
+	return err
+}
+
+// invocation fills in the event of a row that starts an operation.
+func (r *tableReader) invocation(row *tableRow, ev *event) (err error) {
+	if ev.f, err = r.operationName(row); err != nil {
 		return err
 	}
-	if ev.kind, err = r.completion(row, c, what); err != nil {
+	u := r.ruleOf(row, ev.f)
+	ev.f = u.f
+	if ev.process, ev.own.key, ev.own.in, err = r.call(row, u); err != nil {
 		return err
 	}
+	ev.own.noIn = ev.own.in == history.Absent
+	if ev.process == history.Absent {
+		return r.fail(cell{line: int(row.line)}, "process", "the row names no process")
+	}
+	if r.m.words["ok"] != nil {
+		r.lastCall.set(ev.process, ev.f)
+	}
+	return nil
+}
+
+// completion fills in the event of a row that ends an operation.
+func (r *tableReader) completion(row *tableRow, ev *event) error {
 	process, err := r.get(row, "process")
 	if err != nil {
 		return err
@@ -60,54 +79,56 @@ func (r *tableReader) event(row *tableRow) error {
 	if err != nil {
 		return err
 	}
-	out, err := r.result(row, f)
-	if err != nil {
-		return err
+	if f == "" && r.m.endsByOperation() {
+		r.warnOnce("nameless", r.rep.warnEitherWay, "line %d ends an operation without naming it, so the statuses and "+
+			"results that are mapped for single operations do not apply to it; join each call with its end by pair=", row.line)
 	}
-	own.out = r.output(f, out)
-	if ev.kind == evOK {
-		if err := r.checkStatus(row, cmp.Or(f, r.lastCall.get(ev.process)), own.out); err != nil {
-			return err
-		}
-	}
-	if status := cmp.Or(r.answerStatus(row), r.notFoundError(row, f)); status != "" {
-		ev.say().status = status // what it means depends on the operation, which only the call need name
-	}
-	own.noOut = own.out == history.Absent
-	if r.opts.Async {
-		err = r.namesCall(row, &ev, f)
-	}
-	ev.share()
-	r.events.add(ev)
-	return err
-}
-
-// namesCall keeps what a completion repeats of its call, by which the two are paired.
-func (r *tableReader) namesCall(row *tableRow, ev *event, f string) error {
 	key, err := r.get(row, "key")
 	if err != nil {
 		return err
 	}
-	in, err := r.get(row, "in")
-	ev.f, ev.own.key, ev.own.in = f, key.v, r.input(f, in)
-	return err
+	if r.opts.Async || key.process() != history.Absent {
+		ev.own.key = key.v
+	}
+	u := r.ruleOf(row, f)
+	if u.isUnmapped {
+		return r.unmappedStatus(row)
+	}
+	ev.kind = u.outcome
+	out, err := r.resultCell(row, u)
+	if err != nil {
+		return err
+	}
+	if u.saysNo() && !out.isFinal {
+		// What such a status means depends on the operation, which only the call need name.
+		ev.say().rule = u
+		ev.setOutput(out.v)
+	} else {
+		r.raiseDoubt(row, u)
+		ev.setOutput(r.output(u, out))
+	}
+	if ev.kind == evOK {
+		if err := r.checkStatus(row, u, cmp.Or(f, r.lastCall.get(ev.process)), ev.own.out); err != nil {
+			return err
+		}
+	}
+	if r.opts.Async { // a completion is paired with its call by what it repeats of it
+		in, err := r.get(row, "in")
+		ev.f = u.f
+		ev.own.in = r.input(u, in)
+		return err
+	}
+	return nil
 }
 
-// completion is the outcome of a row that ends an operation: its type's, or
-// that of the column for it. what is the type's word.
-func (r *tableReader) completion(row *tableRow, c cell, what string) (kind, error) {
-	// Beside a column of outcomes, a type such as "done" says only that the call ended, unless the mapping says more.
-	if what == "ok" && r.m.columns["outcome"] != nil && r.m.words["ok"] == nil {
-		what = "end"
+// endsByOperation reports whether the mapping has statuses, or columns for an outcome or an output, for one operation.
+func (m *Mapping) endsByOperation() bool {
+	for _, own := range m.ownNames {
+		if own["out"] != "" || own["outcome"] != "" {
+			return true
+		}
 	}
-	switch what {
-	case "":
-		return 0, r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=, or with skip= if the row is no event", orNone(c.text))
-	case "end":
-		k, _, err := r.outcome(row)
-		return k, err
-	}
-	return kinds[what], nil
+	return m.ownWords != nil
 }
 
 // byTime reports whether the times of the events order them.
@@ -206,9 +227,7 @@ func (r *tableReader) pairEvents() error {
 			continue
 		}
 		call := r.events.at(at - 1)
-		if key := call.key(); key != history.Absent {
-			ev.exact().key = key
-		}
+		r.takeKeyOfCall(call, ev)
 		r.settleOutput(call, ev)
 		if ev.kind != evInfo {
 			if answered++; ev.time == call.time {
@@ -222,16 +241,41 @@ func (r *tableReader) pairEvents() error {
 	return r.checkStill(answered, still)
 }
 
+// takeKeyOfCall gives a completion the key of its call. It warns if the completion has another, since it may then end
+// a different call.
+func (r *tableReader) takeKeyOfCall(call, done *event) {
+	key, repeated := call.key(), done.key()
+	if orNull(key) != history.Null && orNull(repeated) != history.Null && key.Label() != repeated.Label() {
+		r.warnOnce("other key", r.rep.warnEitherWay, "line %d has the key %s, but is taken to end the call of its process "+
+			"on line %d, which has the key %s; if a process makes several calls at once, join each with its end by pair=",
+			done.line, orNone(repeated.Text()), call.line, orNone(key.Text()))
+	}
+	if key != repeated {
+		done.exact().key = key
+	}
+}
+
 // settleOutput interprets a status that is an answer, an output that is blank, or a cas that echoes its input. That
 // takes the call, as a completion need not name its operation.
 func (r *tableReader) settleOutput(call, done *event) {
-	if said := done.own.saidFields; said != nil && said.status != "" {
-		own := done.exact()
-		if own.out == call.own.in {
-			own.out = history.Absent // an echo of the input is no result
+	if said := done.own.saidFields; said != nil && said.rule != nil {
+		kind := said.rule.kind
+		kind.f = call.f
+		u := r.ruleFor(kind)
+		out := cell{line: int(done.line)}
+		if done.own.out != call.own.in { // an echo of the input is no result
+			out = out.holding(done.own.out)
 		}
-		done.kind, own.out = r.applyStatus(call.f, said.status, done.line, done.kind, own.out)
-		own.noOut = own.out == history.Absent
+		if u.doubt != nil {
+			u.doubt(out)
+		}
+		if u.f != call.f {
+			r.warnOnce("missing write", r.rep.warnEitherWay, "the %s that ends on line %d found its key missing, but as its "+
+				"call is a row of its own, it may be checked as a success; map its status with refused.%s= or fail.%[3]s= "+
+				"instead", call.f, done.line, kind.name)
+		}
+		done.kind = u.outcome
+		done.setOutput(r.output(u, out))
 		return
 	}
 	out := done.own.out

@@ -11,10 +11,20 @@ import (
 // tableCase is a table, a part of its mapping, and a part of what is read: operations, warnings or an error.
 type tableCase struct{ name, mapping, text, want string }
 
+// existsOnly is the one operation of the model kv whose shape its name does not tell.
+type existsOnly struct{}
+
+func (existsOnly) Operation(f string) (Operation, bool) {
+	return Operation{Name: f, HasOutput: true}, f == "exists"
+}
+
 func checkTableCases(t *testing.T, common string, cases []tableCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			h, report, err := load(c.text, Options{Map: common + "," + c.mapping, Model: "kv", StrictKeys: true, Initial: history.String("first")})
+			h, report, err := load(c.text, Options{
+				Map: common + "," + c.mapping, Model: "kv", Vocabulary: existsOnly{}, StrictKeys: true,
+				Initial: history.String("first"),
+			})
 			got := ""
 			if err != nil {
 				got = err.Error()
@@ -106,10 +116,10 @@ func TestRowsThatAreNoOperations(t *testing.T) {
 		{"a nested operation", times, row + `{"req":{"op":"get","s":2}}`, unknown + "2)"},
 		{"an operation in free text", times, row + "a overwrote x with 2\n" + row, unknown + "2)"},
 		{"logfmt", times, "starting up\nmsg=\"a, b\"\n" + logfmt, several},
-		{"a list on one line", times, `[{"msg":"hi"},{"k":"x"},` + row + "]", "skip= leaves out line 1"},
-		{"logfmt that was being written", times, logfmt + "level=info o", "skip= leaves out line 2"},
-		{"a row with a key", times, row + `{"k":"x"}`, "skip= leaves out line 2"},
-		{"a row with two times", times, row + `{"s":2,"e":3}`, "skip= leaves out line 2"},
+		{"a list on one line", times, `[{"msg":"hi"},{"k":"x"},` + row + "]", unknown + "1)"},
+		{"logfmt that was being written", times, logfmt + "level=info o", unknown + "2)"},
+		{"a row with a key", times, row + `{"k":"x"}`, unknown + "2)"},
+		{"a row with two times", times, row + `{"s":2,"e":3}`, unknown + "2)"},
 		{"a return needs no name", "process=p,type=t,time=at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
 		{"nor does a response", "pair=p,type=t,invoke=at,return=answer.at,skip=", events + `{"msg":"hi"}`, unknown + "3)"},
 		{"the same beside a line without a type", "process=p,type=t,time=at,skip=|gc",
@@ -225,7 +235,7 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 		{"the same beside a column of its own", "refused=busy,key.acquire=k", lock, `acquire x("me") = false`},
 		{"an acceptance", "accepted.acquire=busy", lock, `acquire x("me") = true`},
 		{"an accepted swap", "accepted.swap=200", "op,k,v,st,s,e\nswap,x,b,200,0,1\n", `swap x("b") ok`},
-		{"a read of a flag, by its status", "accepted.get=on,nil=", "op,k,v,st,s,e\nget,x,,on,0,1\n", "get x() = true"},
+		{"a read of a flag, by its status", "accepted.get=on,nil=", "op,k,v,st,s,e\nget,x,,on,0,1\n", "get x() = null ok @0..1\nthe read on line 2 has no value"},
 		{"a result that is named for its operation", "out.delete=v", "op,k,v,st,s,e\ndelete,x,0,ok,0,1\n", "delete x() = 0"},
 		{"a conditional delete", "if=was", deletes, `compare-and-delete x("a") = false`},
 		{"one that repeats its value", "if=was", deletes, `compare-and-delete x("b") ok`},
@@ -233,18 +243,7 @@ func TestOneColumnForInputsAndOutputs(t *testing.T) {
 		{"one with a filler like its value", "if=was", deletes + "delete,x,false,true,ok,4,5\n", "the false on line 4 is taken"},
 		{"one with another filler", "if=was", deletes + "delete,x,-,c,ok,4,5\n", `compare-and-delete x("c") ok`},
 		{"one with another answer", "if=was", deletes + "delete,x,STALE,c,ok,4,5\n", `x("c") = "STALE"`},
-		{"repeated counts that nobody reads", "out.get=r", "op,k,v,r,st,s,e\nincr,x,1,,ok,0,1\nincr,x,1,,ok,2,3\nget,y,,2,ok,4,5\n",
-			"is read as its amount, and no read of its key in this file tests that"},
-		{"a listing and a test for the key do not test them", "prefix.list=k,op.head=exists",
-			"op,k,v,st,s,e\nincr,x,1,ok,0,1\nincr,x,1,ok,2,3\nlist,z/,[],ok,4,5\nhead,x,true,ok,6,7\n", "no read of its key"},
-		{"amounts that a later count tests", "unit=ns",
-			"op,k,v,st,s,e\nincr,x,1,ok,0,1\nincr,x,1,ok,2,3\nincrement-and-get,x,3,ok,4,5\n", "= 3 ok @4..5\n(end)"},
 		{"a listing", "prefix.list=k", "op,k,v,st,s,e\nlist,a/,[],ok,0,1\n", "= [] ok"},
-		{"amounts beside a result of its own", "out.get=r", "op,k,v,r,st,s,e\nincr,x,5,,ok,0,1\nget,x,,5,ok,2,3\n", "incr x(5) ok"},
-		{"counts beside it", "out.get=r", "op,k,v,r,st,s,e\nincr,x,1,,ok,0,1\nincr,x,2,,ok,2,3\nget,x,,2,ok,4,5\n",
-			"may be its amount or the new count"},
-		{"counts beside a key of its own", "key.get=k", "op,k,v,st,s,e\nincr,x,1,ok,0,1\nincr,x,2,ok,2,3\nget,x,2,ok,4,5\n",
-			"may be its amount or the new count"},
 		{"a test for a key", "op.head=exists", "op,k,v,st,s,e\nhead,x,false,ok,0,1\n", "get x() = null"},
 		{"a transaction that only reads", "fail=*,ok=ok", "op,k,v,st,s,e\n" + `read,,"[[""r"",""x"",1]]",ok,0,1` + "\n",
 			`read([["r","x",1]]) = [["r","x",1]]`},

@@ -106,12 +106,6 @@ func (r *tableReader) skipRow(row *tableRow) {
 	if r.firstText(row, "type", "direction") == "" && (r.unknown == nil || row.line > r.unknown[len(r.unknown)-1]) {
 		r.unknown = append(r.unknown, row.line)
 	}
-	mayBeCutOff := !r.src.isTable && row.line == r.src.line(len(r.src.text)) // JSON would be malformed
-	hasTimes := r.firstText(row, "invoke") != "" && r.firstText(row, "return", "took") != "" && r.m.columns["pair"] == nil
-	if mayBeCutOff || hasTimes || r.firstText(row, "key", "in", "out") != "" {
-		r.warnOnce("skip", r.rep.warnEitherWay, "skip= leaves out line %d, which may be an operation that lacks its "+
-			"name or was cut off; correct or remove that line", row.line)
-	}
 }
 
 // statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.

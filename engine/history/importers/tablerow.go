@@ -26,13 +26,14 @@ type tableRow struct {
 	fields []entry
 
 	derived derivedCells // by a name of the mapping, in place of its column; see tablederive.go
-	// name and status are those that the mapping's words refer to, and options the columns that are part of name. They
-	// are set together with derived.
-	name, status string
-	options      []column
-	answer       *tableRow    // the response to this request; see tablepairs.go
-	statement    rowStatement // with statement=; set together with derived
-	position     int          // counts requests and responses from 1; 0 in other tables
+	// name is the operation as the file has it, with its options. options are their columns, and are set with derived.
+	name    string
+	options []column
+	// lacksReturn says that the row is known to have no return time, although the table has such times.
+	lacksReturn bool
+	answer      *tableRow    // the response to this request; see tablepairs.go
+	statement   rowStatement // with statement=; set together with derived
+	position    int          // counts requests and responses from 1; 0 in other tables
 }
 
 // csvTable is what all rows of a CSV table share.
@@ -51,7 +52,7 @@ type cell struct {
 	text      string // as a word: a string without its quotes
 	line, col int    // col is 0 where the row has no such column
 	there     bool   // the row has it, and all of a path
-	isResult  bool   // it is known to be the result, even if one column holds inputs and outputs
+	isFinal   bool   // it was derived as the input or the output, so the rule of its row does not apply to it
 }
 
 // rows calls visit with each row of a CSV table that has a header line, or with

@@ -30,16 +30,10 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 	verbs := d.m.statements.verbs
 	if !d.inTransaction[process.v] && (verbs["begin"] || !verbs["commit"]) && len(steps) > 1 {
 		control := func(f string) derivedCells {
-			nothing := at.holding(history.Absent)
+			nothing := at.holding(history.Absent).final() // the status is no answer of theirs
 			return derivedCells{{"f", at.holding(history.String(f))}, {"key", nothing}, {"in", nothing}, {"out", nothing}}
 		}
 		steps = append(append([]derivedCells{control("begin")}, steps...), control("commit"))
-	}
-	// The begin and the commit share the outcome of the statement, but its status is no answer of theirs.
-	status := row.derived.cell("outcome")
-	if d.m.outcomeWord(status.text) == "ok" && d.answerStatus(row) == "" {
-		status.text = settledStatus + "ok"
-		row.derived.set("outcome", status)
 	}
 	for _, step := range steps {
 		for _, c := range step {
@@ -54,7 +48,9 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 
 // stepsOfRows returns the cells that differ between the statements on the single rows.
 func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []derivedCells, err error) {
+	u := d.ruleOf(row, d.operationOf(row))
 	out, _ := d.get(row, "out")
+	out = u.result(out).final()
 	f := row.derived.cell("f")
 	for _, one := range statement.Each {
 		part := &tableRow{derived: derivedCells{{"out", out}}}
@@ -67,7 +63,7 @@ func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cel
 	if statement.Verb != logtext.SelectRows {
 		return steps, nil
 	}
-	if outcome := d.m.outcomeWord(row.derived.cell("outcome").text); outcome == "fail" || outcome == "info" {
+	if u.outcome != evOK || u.meaning == "missing" {
 		out.v = history.Absent
 	}
 	reads, err := d.m.statements.schema.RowsRead(statement, out.v)

@@ -1,108 +1,121 @@
 package importers
 
-// A status column gives the outcome of a row, but some statuses also give its result: 404 says that a read found
-// nothing, and 412 that a condition was false. Such a status is an answer of the store, like any value that it
-// returns. If mapping it to fail left the row unchecked, a lost object would pass.
+// This file looks up the status of a row in the words of the mapping. One status may mean different things for
+// different operations: 0 is a success for a write, and a refusal for a tryLock. rule.go says what follows from the
+// meaning.
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/opname"
+	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 )
 
-// meaningOfStatus returns ResultRefused or ResultNotFound for a status that is an answer, and otherwise
-// ResultOther. A bare false, no or 0 is not an answer: in a status column, false stands for any error, and 0
-// usually for success. r.statuses caches the results.
-func (r *tableReader) meaningOfStatus(status string) history.Result {
-	meaning, known := r.statuses[status]
-	if known {
-		return meaning
+// anyOtherStatus stands in ok=, fail= or info= for every status that the mapping does not list.
+const anyOtherStatus = "*"
+
+// notFoundStatus stands for the statuses of missing=.
+const notFoundStatus = "not found"
+
+// wordsByOperation are the names that may have words of their own for one operation.
+var wordsByOperation = []string{"ok", "fail", "info", "accepted", "refused", "missing"}
+
+// ownStatus is a status of one operation.
+type ownStatus struct{ operation, status string }
+
+// assignOwnWords takes an assignment such as refused.trylock=0, which has been split into its three parts.
+func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
+	if m.ownWords == nil {
+		m.ownWords = map[ownStatus]string{}
+		m.ownOperations = map[string]bool{}
 	}
-	switch word := history.WordOfText(status); {
-	case r.m.answerWord(status) == "refused":
-		meaning = history.ResultRefused
-	case r.m.answerWord(status) == "accepted":
-	case word == history.WordRefusal, word == history.WordConflict, word == history.WordNotFound:
-		meaning = word.Result()
+	m.ownOperations[opName(logtext.Unescape(operation))] = false
+	for _, word := range logtext.SplitEscaped(value, '|') {
+		at := ownStatus{operation: opName(logtext.Unescape(operation)), status: logtext.Unescape(word)}
+		if other := m.ownWords[at]; other != "" {
+			return fmt.Errorf("%q already means %s", at.status, other)
+		}
+		m.ownWords[at] = meaning
+		if at.status != anyOtherStatus && strings.HasSuffix(at.status, anyOtherStatus) {
+			m.statusStarts = append(m.statusStarts, at)
+		}
 	}
-	r.statuses[strings.Clone(status)] = meaning
-	return meaning
+	m.derives = true
+	return nil
 }
 
-// answerStatus returns the status of a row if it is an answer, and otherwise "".
-func (r *tableReader) answerStatus(row *tableRow) string {
-	// The status is mapped to outcome if a row is a whole operation, and to type if it is one event.
-	for _, name := range [...]string{"outcome", "type"} {
-		status, _ := r.get(row, name) // an error was reported when the outcome was read
-		if status.text != "" && r.meaningOfStatus(status.text) != history.ResultOther {
-			return status.text
+// ownMeaning returns the name under which the mapping lists the status of a kind of row for its operation alone, or "".
+func (m *Mapping) ownMeaning(kind rowKind) string {
+	operation, status := kind.name, kind.status
+	if status == "" && kind.lacksReturn { // the operation is pending
+		return ""
+	}
+	meaning := m.ownWords[ownStatus{operation: operation, status: status}]
+	isListed := func(name string) bool { return slices.Contains(m.words[name], status) }
+	if meaning != "" || status == "" || slices.ContainsFunc(wordsByOperation, isListed) {
+		return meaning
+	}
+	for _, start := range m.statusStarts {
+		if start.operation == operation && strings.HasPrefix(status, strings.TrimSuffix(start.status, anyOtherStatus)) {
+			return m.ownWords[start]
 		}
+	}
+	return m.ownWords[ownStatus{operation: operation, status: anyOtherStatus}]
+}
+
+// warnOfUnusedOwnWords warns of assignments such as fail.putt=0, whose operation no row has.
+func (r *tableReader) warnOfUnusedOwnWords() {
+	unused := map[string]bool{}
+	for at, meaning := range r.m.ownWords {
+		if !r.m.ownOperations[at.operation] {
+			unused[meaning+"."+at.operation] = true
+		}
+	}
+	for _, name := range algo.SortedKeys(unused) {
+		r.rep.warnUnmatched("no row has the operation of %s=, so those statuses are not applied", name)
+	}
+}
+
+// listedStatus returns the status of a kind of row as the words for all operations list it, and its outcome or "".
+func (m *Mapping) listedStatus(kind rowKind) (status, outcome string) {
+	if m.word(kind.status, "missing") != "" {
+		return notFoundStatus, "ok"
+	}
+	outcome = m.outcomeWord(kind.status)
+	// The mapping's word for any other status must not erase an answer.
+	if outcome != "" || kind.status == "" || kind.statusIsNull || m.meaningOf(kind.status) != "" {
+		return kind.status, outcome
+	}
+	return anyOtherStatus, m.outcomeWord(anyOtherStatus)
+}
+
+// meaningOf returns "refused" or "missing" for a status that is an answer for any operation, and otherwise "". A bare
+// false, no or 0 is not an answer: in a status column, false stands for any error, and 0 usually for success.
+func (m *Mapping) meaningOf(status string) string {
+	switch word := history.WordOfText(status); {
+	case m.answerWord(status) == "accepted":
+	case m.answerWord(status) == "refused", word == history.WordRefusal, word == history.WordConflict:
+		return "refused"
+	case word == history.WordNotFound:
+		return "missing"
 	}
 	return ""
 }
 
-// notFoundError returns the error of a row if it is a read and the error says only that the key was absent, as
-// client libraries that raise NoSuchKey do. Otherwise it returns "".
-func (r *tableReader) notFoundError(row *tableRow, f string) string {
-	if r.m.columns["error"] == nil || !r.onlyReads(f) {
+// outcomeOfType returns what the type of an event says: start, end, an outcome, or "" if it is unknown.
+func (m *Mapping) outcomeOfType(eventType string) string {
+	if m.columns["type"] == nil {
 		return ""
 	}
-	message, _ := r.get(row, "error") // an error is reported when the column is read for the operation
-	if message.text == "" || history.ResultOf(history.String(message.text)) != history.ResultNotFound {
-		return ""
+	word := m.outcomeWord(eventType, "start", "end")
+	// Beside a column of outcomes, a type such as "done" says only that the call ended, unless the mapping says more.
+	if word == "ok" && m.columns["outcome"] != nil && m.words["ok"] == nil {
+		return "end"
 	}
-	return message.text
-}
-
-// applyStatus returns the outcome and output of an operation named f, on the given line, whose status is an
-// answer. mapped and out are the outcome and output that the row has by the mapping alone. An outcome is given as
-// a kind of event: evOK, evFail or evInfo.
-func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out history.Value) (kind, history.Value) {
-	notFound := r.meaningOfStatus(status) == history.ResultNotFound
-	operation := r.operationNamed(f)
-	reads := r.onlyReads(f)
-	deletes := operation.kind == opname.Delete || operation.Name == "unlink"
-	conditional := operation.kind.IsConditional() || f == "update-if" || f == "delete-if"
-	// A conflict may only mean that the store was busy. It then says nothing about the value, so it is an answer only
-	// if it is mapped to ok.
-	mayBeTransient := history.WordOfText(status) == history.WordConflict
-	answer := cellValue(status)
-	if r.m.answerWord(status) != "" {
-		answer = r.declaredAnswer(f, status)
-	}
-	switch {
-	case mapped == evInfo:
-		if notFound && reads {
-			r.warnOnce("not found", r.rep.warnMayHide, "the read on line %d found nothing, but its status is mapped to "+
-				"info, so a lost value would pass; map the status with ok= to check it", line)
-		}
-		return mapped, out
-	case notFound && reads:
-		r.doubtValueOfMiss(out, line)
-		return evOK, history.Null
-	case notFound && deletes:
-		return evOK, answer
-	case !notFound && conditional && (mapped == evOK || !mayBeTransient):
-		// In a log of statements the status becomes the result, which a later stage (effectOf) interprets.
-		if r.txns != nil {
-			return evOK, answer
-		}
-		return evOK, history.False
-	case reads && r.m.answerWord(status) != "":
-		return evFail, history.Absent // a refused read has no result
-	case mapped == evFail, reads:
-		if mapped == evFail && operation.HasOutput && !mayBeTransient {
-			r.warnOnce("answer", r.rep.warnMayHide, "the %s on line %d is mapped to fail, so its status %s is not "+
-				"checked; if that is the store's answer about the object, map it with ok=", f, line, orNone(status))
-		}
-		return mapped, out
-	case conditional, operation.kind.ReturnsNoValue(), r.txns != nil,
-		orNull(out) == history.Null, out == history.String(""):
-		// The status becomes the output. A model takes it as a refusal, or rejects it if f cannot be refused.
-		return evOK, answer
-	}
-	return mapped, out
+	return word
 }
 
 // declaresAnswer reports whether the result of the operation f is a word of accepted= or refused=.
@@ -123,9 +136,9 @@ func (r *tableReader) declaredAnswer(f, word string) history.Value {
 // checkStatus is called for each row that is ok, with its operation and output. It refuses a status of unknown
 // meaning if an operation that the store may decline has nothing else to tell success from refusal, and has several
 // statuses. A single status for all its rows is taken as success.
-func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) error {
+func (r *tableReader) checkStatus(row *tableRow, u *rule, f string, out history.Value) error {
 	// Without ok=, every status is a known word.
-	if r.m.words["ok"] == nil || history.WordOf(out) != history.WordBlank || !r.mayBeDeclined(f) {
+	if r.m.words["ok"] == nil || u.acknowledgment == "" || history.WordOf(out) != history.WordBlank || !r.mayBeDeclined(f) {
 		return nil
 	}
 	name := "outcome"
@@ -133,13 +146,9 @@ func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) er
 		name = "type"
 	}
 	status, _ := r.get(row, name) // an error was reported when the outcome was read
-	if r.meaningOfStatus(status.text) != history.ResultOther || r.m.outcomeWord(status.text) != "ok" ||
-		settledOutcome(status.text) != "" {
-		return nil
-	}
+	status.text = u.acknowledgment
 	first, seen := r.firstStatus[f]
 	if !seen {
-		status.text = strings.Clone(status.text)
 		r.firstStatus[f] = status
 	}
 	if !seen || strings.EqualFold(first.text, status.text) {
@@ -155,9 +164,13 @@ func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) er
 	return nil
 }
 
-// unmappedStatus returns the error for the status in c, which the mapping assigns to no outcome.
-func (r *tableReader) unmappedStatus(c cell) error {
-	if r.meaningOfStatus(c.text) != history.ResultOther {
+// unmappedStatus returns the error for a row whose status the mapping assigns to no outcome.
+func (r *tableReader) unmappedStatus(row *tableRow) error {
+	c, err := r.get(row, "outcome")
+	if err != nil {
+		return err
+	}
+	if r.m.meaningOf(c.text) != "" {
 		return r.fail(c, "outcome", "%s is not an outcome; add it to ok= if it is the store's answer about the key, "+
 			"so that it is checked", orNone(c.text))
 	}

@@ -14,9 +14,10 @@ import (
 const streamModel = "stream"
 
 // namesOffsets reports whether a commit has a partition or an input, so that it commits a consumer's offsets.
-func (r *tableReader) namesOffsets(row *tableRow, key history.Value) bool {
-	in, _ := r.get(row, "in") // an error has been reported
-	return history.WordOf(key) != history.WordBlank && history.WordOf(in.v) != history.WordBlank ||
+func (r *tableReader) namesOffsets(row *tableRow) bool {
+	key, _ := r.get(row, "key") // errors are reported when the call is read
+	in, _ := r.get(row, "in")
+	return history.WordOf(key.v) != history.WordBlank && history.WordOf(in.v) != history.WordBlank ||
 		in.v.Kind() == history.KindObject
 }
 

@@ -8,35 +8,36 @@ import (
 	"pinyon/internal/opname"
 )
 
-// input is what a row says that an operation was given, or Absent where its cell
-// is not about that: one column may hold what was written and what was read, and
-// Go prints a struct with the fields that an operation does not use.
-func (r *tableReader) input(f string, c cell) history.Value {
-	operation := r.operationNamed(f)
-	finds := operation.kind.Finds()
+// input returns the input of a row with the cell c for in=, or Absent if that cell is about something else: one column
+// may hold what was written and what was read, and Go prints a struct with the fields that an operation does not use.
+func (r *tableReader) input(u *rule, c cell) history.Value {
+	f, kind := u.f, u.operation.kind
 	switch {
-	case c.v == history.Absent, operation.kind == opname.Read && c.isSteps():
-	case f == "scan" && r.m.oneColumn() && r.x != nil && c.v.Kind() != history.KindObject:
+	case c.v == history.Absent, kind == opname.Read && f == u.kind.f && c.isSteps():
+	case !c.isFinal && (u.skipsInput || u.isShared && f == "scan" && c.v.Kind() != history.KindObject):
 		return history.Absent
-	case finds && c.v == history.String(""), r.m.oneColumn() && r.columnHoldsResult(operation):
+	case kind.Finds() && c.v == history.String(""):
 		return history.Absent
-	case (finds || operation.kind == opname.Delete) && r.m.goStructs() && isZero(c.v):
+	case (kind.Finds() || kind == opname.Delete) && r.m.goStructs() && isZero(c.v):
 		return history.Absent
 	case r.txns != nil && (f == "begin" || endsTransaction(f) || f == "scan" || tagVerbs[f] == "delete"): // they write no value
-	case !finds && (looksNull(c) || r.spellsNotFound(c) || r.txns != nil && looksLikeMessage(c)):
+	case !kind.Finds() && (looksNull(c) || r.spellsNotFound(c) || r.txns != nil && looksLikeMessage(c)):
 		r.written[c.text] = true
 	}
 	return c.v
 }
 
-// result returns the cell of the output, which is null if the column found says
-// that a read found nothing.
-func (r *tableReader) result(row *tableRow, f string) (cell, error) {
+// resultCell returns the cell that holds the output of a row. It is null if the column for found= says that a read
+// found nothing.
+func (r *tableReader) resultCell(row *tableRow, u *rule) (cell, error) {
 	out, err := r.get(row, "out")
+	out = u.ownCell(out)
+	kind := u.operation.kind
 	if err != nil || r.m.columns["found"] == nil {
 		return out, err
 	}
-	if kind := r.operationNamed(f).kind; kind.ReturnsNoValue() || kind.Stores() || kind.IsConditional() {
+	isWrite := kind.ReturnsNoValue() || kind.Stores() || kind.IsConditional()
+	if isWrite || u.skipsOutput && r.m.oneColumn() {
 		return out, nil
 	}
 	found, err := r.get(row, "found")
@@ -48,34 +49,41 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 		return out, r.fail(found, "found", "%s is not true or false", orNone(found.text))
 	}
 	if !yes {
-		r.doubtValueOfMiss(out.v, row.line)
+		r.doubtValueOfMiss(out)
 		out.v = history.Null
+		out.isFinal = out.isFinal || u.isOwn // found= outranks the words for one operation
 	}
 	return out, nil
 }
 
-// doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same. A word for nothing is
-// none, and neither is the zero value that Go returns beside a miss.
-func (r *tableReader) doubtValueOfMiss(out history.Value, line int32) {
-	word := history.WordOf(out)
-	isNothing := word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(out)
-	if !isNothing && !isRefusal(out) {
-		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
-			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
-			line, orNone(out.Text()))
+// output returns the output of an answered row, from its result of resultCell or from its status.
+func (r *tableReader) output(u *rule, c cell) history.Value {
+	if !u.replaces(c) {
+		if u.source == fromCellOrStatus && u.saysNo() && !c.isFinal {
+			r.doubtResultOfRefusal(u, c)
+		}
+		return r.valueOfResult(u, c)
 	}
+	switch {
+	case u.answer == history.Null:
+		r.doubtValueOfMiss(c)
+	case u.returnsValue() && r.opts.Model != "namespace":
+		r.warnOnce("refused read", r.rep.warnEitherWay, "the %s on line %d was refused, and %s is taken for the value "+
+			"that it returned; map its status with missing.%s= if it found nothing, or with fail.%[4]s= if it was not "+
+			"carried out", u.f, c.line, orNone(u.answer.Text()), opName(u.kind.name))
+	default:
+		r.doubtResultOfRefusal(u, c)
+	}
+	return u.answer
 }
 
-// output is what a row says that an operation returned, in the same way.
-func (r *tableReader) output(f string, c cell) history.Value {
-	operation := r.operationNamed(f)
-	kind := operation.kind
+// valueOfResult returns the output that a cell stands for.
+func (r *tableReader) valueOfResult(u *rule, c cell) history.Value {
+	f, kind := u.f, u.operation.kind
 	switch {
-	case c.v == history.Absent, (kind == opname.Transaction || f == "scan") && c.v.Kind() == history.KindArray:
+	case c.v == history.Absent:
 	case (kind.ReturnsNoValue() || kind.Stores()) && c.v == history.String(""),
 		kind.ReturnsNoValue() && c.v == history.Int(0) && r.m.goStructs():
-		return history.Absent
-	case r.x != nil && r.m.oneColumn() && !r.columnHoldsResult(operation) && !c.isResult:
 		return history.Absent
 	case r.declaresAnswer(f, c):
 		return r.declaredAnswer(f, c.text)
@@ -89,6 +97,38 @@ func (r *tableReader) output(f string, c cell) history.Value {
 		}
 	}
 	return c.v
+}
+
+// saysNothing reports whether a cell has no value: it is blank, a word for nothing, or the zero value that Go returns
+// beside an error.
+func saysNothing(c cell) bool {
+	word := history.WordOf(c.v)
+	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v)
+}
+
+// doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same.
+func (r *tableReader) doubtValueOfMiss(out cell) {
+	if !saysNothing(out) && !isRefusal(out.v) {
+		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
+			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
+			out.line, orNone(out.v.Text()))
+	}
+}
+
+// doubtResultOfRefusal warns if the status of a row is an answer, and the cell of its output gives another. Only one of
+// the two can be checked.
+func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
+	tag, isTag := parseCommandTag(out.v)
+	saysNo := isRefusal(out.v) || isTag && tag.rows == 0 || r.m.meaningOf(out.text) != ""
+	saysYes := history.ResultOf(out.v) == history.ResultSucceeded
+	agrees := out.text == u.kind.status || u.saysNo() && saysNo || !u.saysNo() && saysYes
+	// A cell that takes the place of the status is checked, even if it is 0.
+	if u.replaces(out) && saysNothing(out) || agrees {
+		return
+	}
+	r.warnOnce("two answers", r.rep.warnEitherWay, "the %s on line %d has the result %s beside a status that means %q, "+
+		"and only one of them is checked; correct that row, or map the column only for the operations whose result it "+
+		"holds, as in out.get=", u.f, out.line, orNone(out.v.Text()), u.meaning)
 }
 
 // isRefusal reports whether a value, if it is a result, says that a condition was false or that the key was absent.

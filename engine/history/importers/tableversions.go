@@ -71,6 +71,9 @@ func (r *tableReader) withCondition(row *tableRow, f string) string {
 		return f
 	}
 	result, _ := r.get(row, "out") // an error is reported when the result is read
+	if u := r.ruleOf(row, f); u.isOwn && u.replaces(result) {
+		result.v = u.answer
+	}
 	if _, isTag := parseCommandTag(result.v); !saysNoRow(result.v) || r.m.oneColumn() && !isTag {
 		return f // in a column for both values and results, 0 is a value
 	}

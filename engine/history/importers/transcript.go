@@ -118,15 +118,17 @@ func (f *WrittenFile) noteRows(r *tableReader) {
 	f.Rows = map[int32]WrittenRow{}
 	_ = r.rows(func(row *tableRow) error {
 		name, _ := r.get(row, "f")
-		status, _ := r.get(row, "outcome")
 		if r.deriver != nil {
 			_ = r.deriver.derive(row)
-			status.text = row.status
 			if row.options != nil {
 				name.text = row.name
 			}
 		}
+		status, _ := r.get(row, "outcome")
 		result, _ := r.get(row, "out")
+		if r.deriver != nil {
+			result = r.ruleOf(row, r.operationOf(row)).result(result)
+		}
 		f.Rows[row.line] = WrittenRow{Name: name.text, Status: status.text, Result: result.v}
 		row.findUnused(everywhere, func(path string, _ history.Value) { unused[path] = true })
 		if r.m.byOperation == nil || r.deriver.skips(row) {

@@ -208,11 +208,10 @@
   test: TestTablesAreRefusedWithThePlaceAndTheMapping
 
 - rule: A refusal of one operation makes its answer false.
-  file: tableanswers.go
-  old: 'out = status.holding(history.False)'
-  new: 'out = status.holding(history.True)'
-  test: TestTrueAnswersLeadToTheRightVerdict
-  package: internal/pipeline/internal/propose
+  file: rule.go
+  old: 'u.answer = history.False'
+  new: 'u.answer = history.True'
+  test: TestOneColumnForInputsAndOutputs
 
 - rule: A get-and-add returns the count before its addition.
   file: tableconditions.go
@@ -268,9 +267,9 @@
   package: internal/pipeline
 
 - rule: A status of missing= says that the key was absent.
-  file: tablederive.go
-  old: 'status.text = notFoundStatus'
-  new: 'status.text = "timeout"'
+  file: tablestatus.go
+  old: 'return notFoundStatus, "ok"'
+  new: 'return "timeout", "info"'
   test: TestAssignmentsForAllOperations
   package: internal/pipeline
 
@@ -301,19 +300,17 @@
   test: TestUpdatesWithAnExpectedVersion
   package: internal/pipeline
 
-- rule: Only a read of their sum shows that cells are amounts.
-  file: tableoperations.go
-  old: 'sum > limit && slices.Contains(read, history.Int(sum))'
-  new: 'sum > limit || slices.Contains(read, history.Int(sum))'
-  test: TestIncrementsWithOneColumn
-  package: internal/pipeline
+- rule: A shared cell that may be an amount or a count is in doubt.
+  file: rule.go
+  old: 'isOptional && r.txns == nil'
+  new: 'isOptional && false'
+  test: TestASharedCellThatMayBeEitherIsInDoubt
 
-- rule: Counts that go back in time may be wrong replies.
-  file: tableoperations.go
-  old: 'h.Return(i) <= latestCall'
-  new: 'false'
-  test: TestMappedTablesAreNotMisread
-  package: internal/pipeline
+- rule: A result that a status replaces is in doubt.
+  file: tablevalue.go
+  old: 'if u.replaces(out) && saysNothing(out) || agrees {'
+  new: 'if u.replaces(out) || agrees {'
+  test: TestEveryMappedCellMatters
 
 - rule: A paired response of type fail is a failure.
   file: tablepairs.go
@@ -362,16 +359,16 @@
   package: internal/pipeline
 
 - rule: "Tables: a read whose error is NoSuchKey found nothing."
-  file: tablestatus.go
-  old: "\treturn message.text\n"
-  new: "\treturn \"\"\n"
+  file: rule.go
+  old: 'case kind.errorSaysMissing && '
+  new: 'case false && '
   test: TestAnswersInOtherColumns
   package: internal/pipeline
 
 - rule: "Tables: a read with the status 404 found nothing, even if that is mapped to fail."
-  file: tablestatus.go
-  old: 'case notFound && reads:'
-  new: 'case notFound && reads && mapped == evOK:'
+  file: rule.go
+  old: 'case isMiss && reads:'
+  new: 'case isMiss && reads && u.outcome == evOK:'
   test: TestStatusesThatAreAnswers
   package: internal/pipeline
 
@@ -530,22 +527,22 @@
   test: TestVersionsThatComeBack
 
 - rule: The value that a write stores is not its result, even if one column holds both.
-  file: tablederive.go
-  old: 'case !d.onlyReads(f) && f != "exists":'
-  new: 'case false:'
+  file: rule.go
+  old: 'u.skipsOutput = true'
+  new: ''
   test: TestOneColumnForInputsAndOutputs
 
 - rule: A refusal by its status counts, even if one column holds inputs and outputs.
-  file: tablevalue.go
-  old: ' && !c.isResult:'
-  new: ':'
+  file: rule.go
+  old: 'return !out.isFinal && ('
+  new: 'return !out.isFinal && !u.skipsOutput && ('
   test: TestOneColumnForInputsAndOutputs
 
 - rule: A status does not stand in for the value that an operation found.
-  file: tableanswers.go
-  old: ' || returnsOldValue(name)'
+  file: rule.go
+  old: ' || returnsOldValue(u.operation.Name)'
   new: ''
-  test: TestOneColumnForInputsAndOutputs
+  test: TestAStatusAndAResultMustAgree
 
 - rule: An echo that may be a refusal is in doubt.
   file: tablevalue.go
@@ -553,11 +550,11 @@
   new: 'if false {'
   test: TestAnEchoThatMayBeARefusal
 
-- rule: Amounts that no read tests are in doubt.
-  file: tableoperations.go
-  old: 'if unconfirmed >= 0 && '
-  new: 'if false && '
-  test: TestOneColumnForInputsAndOutputs
+- rule: The end of a call that has another key is in doubt.
+  file: tableevent.go
+  old: 'key.Label() != repeated.Label()'
+  new: 'false'
+  test: TestEveryMappedCellMatters
 
 - rule: The directory above a run is not checked as a history.
   file: place.go

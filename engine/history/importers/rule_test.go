@@ -1,0 +1,91 @@
+package importers
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestASharedCellThatMayBeEitherIsInDoubt(t *testing.T) {
+	const (
+		log   = "op,k,v,r,st,s,e\nincr,x,5,,ok,0,1\n"
+		doubt = "incr x(5) ok @0..1\nthe value of the incr on line 2 is read as its amount, but it may be the new count"
+	)
+	checkTableCases(t, "f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e", []tableCase{
+		{"in the only column", "unit=ns", log, doubt},
+		{"beside a column for reads", "out.get=r", log + "get,x,,5,ok,2,3\n", "is read as its amount"},
+		{"if it is 1", "unit=ns", "op,k,v,st,s,e\nincr,x,1,ok,0,1\n", "is read as its amount"},
+		{"under the name that the file has", "op.down=decr", "op,k,v,st,s,e\nDOWN,x,1,ok,0,1\n", "add op.down=decr-by"},
+		{"as an input", "in.incr=v", log, "incr x(5) ok @0..1\n(end)"},
+		{"as an output", "out.incr=v", log, "incr x() = 5 ok @0..1\n(end)"},
+		{"as an amount", "op.incr=incr-by", log, "incr-by x(5) ok @0..1\n(end)"},
+		{"as a count", "op.incr=increment-and-get", log, "increment-and-get x() = 5 ok @0..1\n(end)"},
+		{"not if it is empty", "unit=ns", "op,k,v,st,s,e\nincr,x,,ok,0,1\n", "incr x() ok @0..1\n(end)"},
+		{"not without a reply", "unit=ns", "op,k,v,st,s,e\nincr,x,5,timeout,0,\n", "incr x(5) info @0\n(end)"},
+	})
+}
+
+func TestAValueBesideAMissIsInDoubt(t *testing.T) {
+	const doubt = `is taken to have found nothing, but it has the value "ghost"`
+	row := func(op, status string) string { return "op,k,v,r,st,s,e\n" + op + ",x,,ghost," + status + ",0,1\n" }
+	checkTableCases(t, "f=op,key=k,in=v,out=r,invoke=s,return=e", []tableCase{
+		{"a known status", "outcome=st,ok=404", row("get", "404"), doubt},
+		{"one that is mapped to fail", "outcome=st,fail=404", row("get", "404"), doubt},
+		{"a status for all operations", "outcome=st,missing=GONE", row("get", "GONE"), doubt},
+		{"a status for one", "outcome=st,missing.get=GONE", row("get", "GONE"), doubt},
+		{"an error", "error=st", row("get", "NoSuchKey"), doubt},
+		{"a flag", "found=st", row("get", "false"), doubt},
+		{"a write", "outcome=st,missing.swap=GONE", row("swap", "GONE"), doubt},
+		{"a delete", "outcome=st,ok=404", row("delete", "404"), `has the result "ghost" beside a status that means "missing"`},
+		{"not a word for null", "outcome=st,ok=404,nil=ghost", row("get", "404"), "get x() = null ok @0..1\n(end)"},
+	})
+	events := func(op string) string { return "c,ty,op,k,v,st,t\na,call,get,x,,,0\na,end," + op + ",x,ghost,GONE,1\n" }
+	checkTableCases(t, "process=c,type=ty,f=op,key=k", []tableCase{
+		{"events", "in=v,out=v,outcome=st,time=t,missing.get=GONE", events("get"), doubt},
+		{"an end without a name", "in=v,out=v,outcome=st,time=t,missing=GONE", events(""), doubt},
+		{"pairs", "pair=c,out=answer.v,outcome=answer.st,invoke=t,return=answer.t,missing.get=GONE", events(""), doubt},
+	})
+}
+
+func TestAStatusAndAResultMustAgree(t *testing.T) {
+	row := func(op, result string) string { return "op,k,v,r,st,s,e\n" + op + ",x,1," + result + ",NO,0,1\n" }
+	const doubt = `beside a status that means "refused", and only one of them is checked`
+	checkTableCases(t, "f=op,key=k,in=v,out=r,outcome=st,invoke=s,return=e", []tableCase{
+		{"a success beside a refusal", "refused=NO", row("setnx", "true"), doubt},
+		{"the same for one operation", "refused.setnx=NO", row("setnx", "true"), doubt},
+		{"a result that takes the place of a refusal", "refused=NO", row("add", "7"), "add x(1) = 7 ok @0..1\nthe add on line 2 has"},
+		{"two refusals", "refused=NO", row("setnx", "0"), "= false ok @0..1\n(end)"},
+		{"the status again", "refused.setnx=NO", row("setnx", "NO"), "= false ok @0..1\n(end)"},
+		{"a refusal in place of a value", "refused.swap=NO", row("swap", ""), "false is taken for the value that it returned"},
+		{"a refusal that is mapped to ok", "ok=409", "op,k,v,r,st,s,e\nget,x,,,409,0,1\n", "says that it was refused"},
+		{"missing= keeps the default words", "missing=NO", row("delete", "") + "put,x,1,,200,2,3\n", "put x(1) ok @2..3\n(end)"},
+	})
+}
+
+func TestTheEndOfACallMustFitIt(t *testing.T) {
+	const call = "c,ty,op,k,v,st,t\na,call,put,x,1,,0\n"
+	checkTableCases(t, "process=c,type=ty,f=op,key=k,in=v,out=v,outcome=st,time=t", []tableCase{
+		{"the same key", "unit=ns", call + "a,end,put,x,,ok,1\n", "put x(1) ok @0..1\n(end)"},
+		{"no key", "unit=ns", call + "a,end,,,,ok,1\n", "put x(1) ok @0..1\n(end)"},
+		{"another key", "unit=ns", call + "a,end,put,y,,ok,1\n", `line 3 has the key "y", but is taken to end the call`},
+		{"words that need a name", "ok=0,fail.put=0", call + "a,end,,,,0,1\n", "line 3 ends an operation without naming it"},
+		{"a write that found nothing", "missing.put=GONE", call + "a,end,put,x,,GONE,1\n", "may be checked as a success"},
+	})
+}
+
+func TestStatementsWithWordsOfTheirOwn(t *testing.T) {
+	const mapping = "process=c,f=op,key=k,in=v,out=v,outcome=st,invoke=s,return=e,"
+	for _, c := range []tableCase{
+		{"a select that found nothing", "missing.select=X", "select,x,,X", `= [["r","x",null]]`},
+		{"an accepted delete", "accepted.delete=X", "delete,x,,X", `= [["delete-existing","x",null]]`},
+		{"one with a command tag", "accepted.delete=X", "delete,x,DELETE 0,X", `= [["delete","x",false]]`},
+		{"a refused commit", "refused.commit=X", "insert,x,1,ok,2,2\na,commit,,,X", "fail @0..3"},
+	} {
+		log := "c,op,k,v,st,s,e\na,begin,,,ok,0,1\na," + c.text + ",2,3\na,commit,,,ok,4,5\n"
+		h, _, err := load(log, Options{Map: mapping + c.mapping, Statements: true, Transactional: true})
+		if err != nil {
+			t.Errorf("%s: %v", c.name, err)
+		} else if got := show(h); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
