@@ -23,7 +23,6 @@ import (
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
-	"pinyon/internal/remark"
 )
 
 // These are what the callers of this package give and get.
@@ -48,7 +47,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		}
 		r.Report.Format = input.Imported.Format
 		r.Report.Import = input.Imported.Lines()
-		remark.FileReading.Note(&r.Report, input.Notices()...)
+		r.Report.AddRemarks(input.Notices()...)
 		if err := runStages(ctx, r, path, input, &o); err != nil {
 			return withRestOfMapping(ctx, path, o, err)
 		}

@@ -66,9 +66,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 		return input.Raw, input.Imported, nil
 	}
 	if notices, _, err := input.InferHeader(&o); err == nil { // else a check will ask for the model or the level
-		for _, n := range notices {
-			input.Imported.Warnings = append(input.Imported.Warnings, n.Text)
-		}
+		input.Imported.Remarks.AddRemarks(notices...)
 	}
 	return input.Raw, input.Imported, nil
 }

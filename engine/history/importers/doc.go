@@ -44,7 +44,7 @@ package importers
 //   - edn, jsonRows: cursors over EDN (Clojure's notation, which Jepsen writes) and JSON text. at is the offset. An
 //     entry is one field of a map or object: its name (key), its value (value, or val()) and its offset (at).
 //   - Report.warnMayHide, warnMayAccuse: warn of an interpretation that can hide a violation, or cause a false one.
-//     They also list the warning in Report.MayHide or MayAccuse.
+//     warnEitherWay is for one that can do both, and warn only informs. Each adds a remark to Report.Remarks.
 //   - Report.Order: whether real time comes from the recorded times (history.ByTime) or from the order of the lines
 //     (history.ByLine), as with --order file. Report.Timed says that the operations have recorded times.
 //   - f: the recorded name of an operation. opName(f) is f as a mapping spells it, in lower case.

@@ -23,7 +23,7 @@ func TestIdentitiesAreNoValues(t *testing.T) {
 	// What a lock answers does not matter, nor do answers that say nothing.
 	_, r, err := load(lines(`{:type :invoke :process 0 :f :acquire}`, `{:type :ok :process 0 :f :acquire :value "a.Lock@1f"}`,
 		`{:type :invoke :process 0 :f :read}`, `{:type :fail :process 0 :f :read :value "a.Lock@1f"}`), Options{})
-	if err != nil || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "line 2: in acquire") {
+	if err != nil || len(r.Remarks) != 1 || !strings.Contains(r.Remarks[0].Text, "line 2: in acquire") {
 		t.Errorf("%v %v", err, r)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/formatrules"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Options says how to read a file; the zero value detects everything.
@@ -173,7 +174,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	f, _ := findFormat(name)
 	src.format = name
 	r := &Report{Path: p.path, Format: name, Why: why, Defaults: f.Defaults, Order: f.Defaults.Order, Dropped: map[string]int{}}
-	r.Warnings = append(r.Warnings, p.notices...)
+	remark.FileReading.Note(&r.Remarks, p.notices...)
 	if p.results != "" {
 		r.Results = readResults(p.results)
 	}
@@ -203,7 +204,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	}
 	if plainLines[name] && mayBeCutOff(src.text) {
 		const what = "the last line has no line feed, so its end may be missing"
-		r.warnOfLeftOut(&r.UnknownLines, what, []int32{src.line(len(src.text))})
+		r.warnOfLeftOut(remark.LinesSkipped, what, []int32{src.line(len(src.text))})
 	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)

@@ -73,8 +73,8 @@ func TestVersionsOfValuesAreHints(t *testing.T) {
 			t.Errorf("%v\n%s", err, text)
 			continue
 		}
-		if got := show(h); got != c.want || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "versions") {
-			t.Errorf("got\n%s\nwant\n%s\n%v", got, c.want, r.Warnings)
+		if got := show(h); got != c.want || len(r.Remarks) != 1 || !strings.Contains(r.Remarks[0].Text, "versions") {
+			t.Errorf("got\n%s\nwant\n%s\n%v", got, c.want, r.Remarks)
 		}
 	}
 	// Lists that only begin like that stay as they are.

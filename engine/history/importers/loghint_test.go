@@ -90,9 +90,9 @@ func TestPlaceholderHintInEDN(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		warns := slices.ContainsFunc(report.Warnings, func(w string) bool { return strings.HasPrefix(w, ":hint 0") })
+		warns := slices.ContainsFunc(report.Remarks.Texts(), func(w string) bool { return strings.HasPrefix(w, ":hint 0") })
 		if got := hintsAndError(h); got != c.want || warns != c.warns {
-			t.Errorf("%s: got %q and the warnings %q, want %q", c.completion, got, report.Warnings, c.want)
+			t.Errorf("%s: got %q and the warnings %q, want %q", c.completion, got, report.Remarks.Texts(), c.want)
 		}
 	}
 }

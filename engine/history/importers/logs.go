@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/remark"
 )
 
 // logLine is a line of history.txt or of a Jepsen log, cut into columns.
@@ -119,9 +120,9 @@ func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		return nil, err
 	}
 	if src.format == "jepsen-txt" { // Jepsen writes nothing but operations into history.txt
-		rep.warnOfLeftOut(&rep.UnknownLines, "text without :invoke, :ok, :fail or :info is left out", skipped)
+		rep.warnOfLeftOut(remark.LinesSkipped, "text without :invoke, :ok, :fail or :info is left out", skipped)
 	} else {
-		rep.warnOfLeftOut(&rep.UnknownLines, "a call has no completion, and text after it is left out", afterOpenCall(h, skipped))
+		rep.warnOfLeftOut(remark.LinesSkipped, "a call has no completion, and text after it is left out", afterOpenCall(h, skipped))
 	}
 	return h, nil
 }

@@ -53,7 +53,7 @@ func TestOrdinaryFiles(t *testing.T) {
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprintf("%smodel %s, initially %s, last client %s; %v", show(h), h.Header.Model, rep.Defaults.Initial.Text(),
-				h.ClientOf(h.Process(h.Len()-1)).Label(), rep.Warnings)
+				h.ClientOf(h.Process(h.Len()-1)).Label(), rep.Remarks)
 		}
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s:\ngot  %s\nwant %s", c.name, got, c.want)

@@ -124,7 +124,7 @@ func TestEtcdReportsAreFolders(t *testing.T) {
 	}
 	want := lines(`2 put({"key":"a","value":"x"}) = {"revision":2} ok @2..90 revision=2`, `10 put({"key":"a","value":"x"}) = {"revision":2} ok @10..90 revision=2`)
 	if show(h) != want || r.Format != "etcd-report" || r.UnreadWatches != 1 || h.Where(1) != "op 1" {
-		t.Errorf("%s %v %s\n%s", r.Format, r.Warnings, h.Where(1), show(h))
+		t.Errorf("%s %v %s\n%s", r.Format, r.Remarks, h.Where(1), show(h))
 	}
 	if err := history.Validate(h); err != nil {
 		t.Error(err)

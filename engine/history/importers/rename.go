@@ -51,8 +51,7 @@ func (s *source) reportUnmatched(h *history.Raw, m *Mapping, r *Report) {
 	}
 	for _, name := range algo.SortedKeys(m.ops) {
 		if !s.matchedOps[name] {
-			r.warn("no operation is named %q, so op.%[1]s= in the mapping had no effect", name)
-			r.markUnmatched()
+			r.add(unmatchedHarmless, "no operation is named %q, so op.%[1]s= in the mapping had no effect", name)
 		}
 	}
 	if m.request != nil && !h.HasRequests() {

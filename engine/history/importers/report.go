@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
+	"pinyon/internal/remark"
 )
 
 // Report says what an import found, decided, skipped and dropped.
@@ -28,21 +30,14 @@ type Report struct {
 	Renamed           []string        // new names of processes that went on after an Info
 	Dropped           map[string]int  // fields that no hint can hold, and how often
 	Results           string          // what results.edn beside a Jepsen history says; "": there is none
-	Warnings          []string        // what a person should know
+	Remarks           spec.Remarks    // what a person should know
 	UnreadWatches     int             // watch.json files of an etcd report, see Options.Watches
 	UnfinishedReads   []int           // in a log of statements: the lines of answered reads in pending transactions
 	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
-	MayAccuse         []string        // those of Warnings that tell of a reading which can cause a false violation
-	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
-	UnknownLines      []string        // those of Warnings that tell of lines left out by skip=, which may be operations
-	Titles            []string        // those of Warnings that tell of text above a header, which may be an operation too
-	Unmatched         []string        // those of Warnings that tell of a part of the mapping which matches nothing
-	AboutOrigin       string          // the one of Warnings that gives Header.TimeOrigin, or ""
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
 	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
 	BareTime          BareTime        // about a table whose times have no unit
 	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
-	CoarseTimes       string          // the one of Warnings that says that the times cannot order nearby calls, or ""
 	versions          versionedValues // see CheckVersions
 }
 
@@ -57,43 +52,69 @@ type BareTime struct {
 	IsBesideUnits bool
 }
 
-// OriginWarning starts the one of Report.Warnings that gives Header.TimeOrigin.
-const OriginWarning = "times are counted from the first invocation, which is at "
+// These kinds tell apart the remarks of an import that share a code.
+var (
+	// TimeOrigin gives Header.TimeOrigin, and RenamedProcesses tells of Report.Renamed.
+	TimeOrigin       = remark.FileReading.About("time origin")
+	RenamedProcesses = remark.FileReading.About("renamed processes")
 
-// SessionsAdvice ends the one of Report.Warnings that tells of Report.Renamed.
-const SessionsAdvice = "; its session goes on only with --sessions client"
+	// A reading of the columns can cause a false violation, hide a real one, or do either.
+	mayAccuse   = remark.ColumnGuessed.About("violations")
+	mayHide     = remark.ColumnGuessed.About("passes")
+	mayDoEither = remark.ColumnGuessed.About("any verdict")
 
-func (r *Report) warn(format string, args ...any) {
-	r.Warnings = append(r.Warnings, redact.Strict(fmt.Sprintf(format, args...))) // it may quote the file
+	// A part of the mapping that matches nothing is harmless, can hide a violation, or can change either verdict.
+	unmatchedHarmless  = remark.FileReading.About("unmatched mapping")
+	unmatchedMayHide   = remark.ColumnGuessed.About("unmatched mapping, passes")
+	unmatchedEitherWay = remark.ColumnGuessed.About("unmatched mapping, any verdict")
+)
+
+// briefs has the Brief of each warning of an import, by its code.
+var briefs = map[string]string{
+	remark.ColumnGuessed.Code: "the way the table was read can hide a violation",
+	remark.CoarseTimes.Code:   "the times are too coarse to order nearby calls",
+	remark.LinesSkipped.Code:  "some text that may be an operation was left out",
+	remark.TitleSkipped.Code:  "the text above the header was left out",
 }
 
-// warnMayAccuse warns of a reading that can cause a false violation.
-func (r *Report) warnMayAccuse(format string, args ...any) {
-	r.warn(format, args...)
-	r.MayAccuse = append(r.MayAccuse, r.Warnings[len(r.Warnings)-1])
+// IsUnmatched reports whether a remark tells of a part of the mapping that matches nothing in the file.
+func IsUnmatched(r spec.Remark) bool {
+	return unmatchedHarmless.Is(r) || unmatchedMayHide.Is(r) || unmatchedEitherWay.Is(r)
 }
 
-// warnMayHide warns of a reading that can hide a violation.
-func (r *Report) warnMayHide(format string, args ...any) {
-	r.warn(format, args...)
-	r.MayHide = append(r.MayHide, r.Warnings[len(r.Warnings)-1])
+// Doubts returns the warnings of one kind that bear on a verdict.
+func (r *Report) Doubts(kind remark.Kind, verdict spec.Kind) spec.Remarks {
+	return algo.Filter(r.Remarks, func(w spec.Remark) bool {
+		isHarmless := mayAccuse.Is(w)
+		if verdict == spec.Violation {
+			isHarmless = mayHide.Is(w) || unmatchedMayHide.Is(w)
+		}
+		return kind.Is(w) && kind.Verdicts.Include(verdict) && !isHarmless
+	})
 }
 
-// warnEitherWay warns of a reading that can both cause a false violation and hide a real one.
-func (r *Report) warnEitherWay(format string, args ...any) {
-	r.warnMayAccuse(format, args...)
-	r.MayHide = append(r.MayHide, r.Warnings[len(r.Warnings)-1])
+// Notices returns all remarks as notices, which is how they are shown beside a verdict that they do not bear on.
+func (r *Report) Notices() spec.Remarks {
+	return algo.Map(r.Remarks, func(one spec.Remark) spec.Remark {
+		return spec.Remark{Code: remark.FileReading.Code, Weight: spec.Notice, Text: one.Text}
+	})
 }
 
-// warnUnmatched is warnEitherWay for a part of the mapping that matches nothing.
+// add adds a remark. Its text may quote the file, so any secrets in it are masked.
+func (r *Report) add(kind remark.Kind, format string, args ...any) {
+	r.Remarks.AddRemarks(kind.Warning(briefs[kind.Code], redact.Strict(fmt.Sprintf(format, args...))))
+}
+
+func (r *Report) warn(format string, args ...any)          { r.add(remark.FileReading, format, args...) }
+func (r *Report) warnMayAccuse(format string, args ...any) { r.add(mayAccuse, format, args...) }
+func (r *Report) warnMayHide(format string, args ...any)   { r.add(mayHide, format, args...) }
+func (r *Report) warnEitherWay(format string, args ...any) { r.add(mayDoEither, format, args...) }
 func (r *Report) warnUnmatched(format string, args ...any) {
-	r.warnEitherWay(format, args...)
-	r.markUnmatched()
+	r.add(unmatchedEitherWay, format, args...)
 }
 
-// warnOfLeftOut warns of lines, if there are any, that were left out although nothing says what they are. It also adds
-// the warning to list.
-func (r *Report) warnOfLeftOut(list *[]string, what string, lines []int32) {
+// warnOfLeftOut warns of lines, if there are any, that were left out although nothing says what they are.
+func (r *Report) warnOfLeftOut(kind remark.Kind, what string, lines []int32) {
 	if lines == nil {
 		return
 	}
@@ -101,17 +122,13 @@ func (r *Report) warnOfLeftOut(list *[]string, what string, lines []int32) {
 	if len(lines) > 1 {
 		where = strings.Replace(where, "line", "lines", 1)
 	}
-	r.warn("%s; make sure that this omits no operation (%s)", what, where)
-	*list = append(*list, r.Warnings[len(r.Warnings)-1])
+	r.add(kind, "%s; make sure that this omits no operation (%s)", what, where)
 }
 
 // warnOfTitles warns of the text above the header of a CSV table whose rows have been read.
 func (r *Report) warnOfTitles(src *source) {
-	r.warnOfLeftOut(&r.Titles, "the text above the header is left out", src.titles)
+	r.warnOfLeftOut(remark.TitleSkipped, "the text above the header is left out", src.titles)
 }
-
-// markUnmatched lists the latest warning in Unmatched.
-func (r *Report) markUnmatched() { r.Unmatched = append(r.Unmatched, r.Warnings[len(r.Warnings)-1]) }
 
 func (r *Report) skip(line int32, text string) {
 	if r.Skipped++; r.Skipped <= 3 {
@@ -126,8 +143,8 @@ func (r *Report) skip(line int32, text string) {
 
 func (r *Report) warnRenamed() {
 	if n := len(r.Renamed); n > 0 {
-		r.warn("a process continued after a pending operation (%s), and counts as a new process from then on (%s)"+
-			SessionsAdvice, phrase.Count(int(n), "time"), first(r.Renamed))
+		r.add(RenamedProcesses, "a process continued after a pending operation (%s), and counts as a new process from "+
+			"then on (%s); its session goes on only with --sessions client", phrase.Count(n, "time"), first(r.Renamed))
 	}
 }
 
@@ -160,8 +177,7 @@ func (r *Report) count(h *history.Raw) {
 	}
 	r.Keys, r.Notes = h.KeyCount(), len(h.Notes)
 	if origin := h.Header.TimeOrigin; origin != 0 && startsAtOrigin {
-		r.AboutOrigin = fmt.Sprintf("%s%d", OriginWarning, origin)
-		r.warn("%s", r.AboutOrigin)
+		r.add(TimeOrigin, "times are counted from the first invocation, which is at %d", origin)
 	}
 	if r.Inversions > 0 {
 		r.warn("times run backwards %s, first at line %d; using the order of %s", phrase.Count(int(r.Inversions), "time"), r.FirstInversion, trusted(r.Order))
@@ -199,5 +215,5 @@ func (r *Report) Lines() []string {
 	if r.Results != "" {
 		lines = append(lines, r.Results)
 	}
-	return append(lines, phrase.Each(r.Warnings, func(w string) string { return "warning: " + w })...)
+	return append(lines, phrase.Each(r.Remarks.Texts(), func(w string) string { return "warning: " + w })...)
 }

@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 func TestSecondHistoryIsRefused(t *testing.T) {
@@ -90,7 +93,7 @@ func TestDamagedLineOfATextLogIsNotPassedOver(t *testing.T) {
 		if err != nil {
 			got = err.Error()
 		} else {
-			got = strings.Join(report.UnknownLines, "\n")
+			got = strings.Join(report.Doubts(remark.LinesSkipped, spec.Consistent).Texts(), "\n")
 		}
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)

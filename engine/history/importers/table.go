@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // tableReader reads rows by a mapping.
@@ -88,7 +89,7 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 			rows = mappedRows
 		case errDecimalsAreText:
 			decimalsAreText = true
-			clean.warnMayAccuse("%s", rep.Warnings[len(rep.Warnings)-1]) // keep the warning that says why
+			clean.Remarks.AddRemarks(rep.Remarks[len(rep.Remarks)-1]) // keep the warning that says why
 		default:
 			return h, err
 		}
@@ -190,7 +191,7 @@ func (r *tableReader) warnOfWhatIsLeftOut() {
 	r.warnOfUnmappedConditions()
 	r.rep.warnOfTitles(r.src)
 	skipped := phrase.Counted(len(r.unknown), "line that has", "lines that have")
-	r.rep.warnOfLeftOut(&r.rep.UnknownLines, "skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
+	r.rep.warnOfLeftOut(remark.LinesSkipped, "skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
 	if r.m.columns["version"] != nil && r.m.columns["if"] == nil {
 		r.rep.warnMayHide("version= only tells what the conditions of if= mean, and the mapping has none, so the column "+
 			"%s is not checked; remove version=, or map the column as a hint", r.m.joined("version"))
@@ -322,8 +323,7 @@ func (r *tableReader) checkSeen() error {
 		if !hasEnough && !mayBeNowhere {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
-		r.rep.warn("%s", text)
-		r.rep.markUnmatched()
+		r.rep.add(unmatchedHarmless, "%s", text)
 	}
 	return nil
 }

@@ -284,8 +284,7 @@ func (r *tableReader) warnOfUnmappedConditions() {
 	const rowsToSearch = 2000
 	for _, name := range algo.SortedKeys(r.m.byOperation) {
 		if !r.m.byOperation[name] {
-			r.rep.warnMayHide("no row has the operation of %s, so that column is not read", r.m.assignment(name))
-			r.rep.markUnmatched()
+			r.rep.add(unmatchedMayHide, "no row has the operation of %s, so that column is not read", r.m.assignment(name))
 		}
 	}
 	skip := map[string]bool{}

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // tableCase is a table, a part of its mapping, and a part of what is read: operations, warnings or an error.
@@ -29,7 +31,9 @@ func checkTableCases(t *testing.T, common string, cases []tableCase) {
 			if err != nil {
 				got = err.Error()
 			} else {
-				got = show(h) + strings.Join(slices.Concat(report.MayHide, report.UnknownLines, report.Titles), "\n") + "(end)"
+				doubts := slices.Concat(report.Doubts(remark.ColumnGuessed, spec.Consistent),
+					report.Doubts(remark.LinesSkipped, spec.Consistent), report.Doubts(remark.TitleSkipped, spec.Consistent))
+				got = show(h) + strings.Join(doubts.Texts(), "\n") + "(end)"
 			}
 			if !strings.Contains(got, c.want) {
 				t.Errorf("got\n%s\nwant %s", got, c.want)
@@ -139,7 +143,7 @@ func TestLinesAboveAHeader(t *testing.T) {
 
 func TestLinesAboveTheHeaderOfTurnpike(t *testing.T) {
 	const text = "0,3,Invocation,inc,4\nUniqueID,ClientID,Kind,Action,Payload\n1,4,Invocation,inc,4\n"
-	if _, report, err := load(text, Options{}); err != nil || len(report.Titles) != 1 {
+	if _, report, err := load(text, Options{}); err != nil || len(report.Doubts(remark.TitleSkipped, spec.Consistent)) != 1 {
 		t.Errorf("got %+v and %v", report, err)
 	}
 }
@@ -261,8 +265,10 @@ func TestAnAcceptedReadInATransactionGetsNoCount(t *testing.T) {
 		t.Error(got)
 	}
 	const doubt = "the read on line 3 has no value, although its status is mapped with accepted.read="
-	if len(report.MayHide) != 1 || len(report.MayAccuse) != 1 || !strings.Contains(report.MayHide[0], doubt) {
-		t.Errorf("got the warnings %q", report.Warnings)
+	ofPass := report.Doubts(remark.ColumnGuessed, spec.Consistent)
+	ofViolation := report.Doubts(remark.ColumnGuessed, spec.Violation)
+	if len(ofPass) != 1 || len(ofViolation) != 1 || !strings.Contains(ofPass[0].Text, doubt) {
+		t.Errorf("got the warnings %q", report.Remarks.Texts())
 	}
 }
 

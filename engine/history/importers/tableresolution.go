@@ -18,6 +18,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // timeGrid finds the resolution of a column of times. The zero value has seen none.
@@ -123,13 +124,12 @@ func (r *tableReader) resolution() int64 {
 
 // warnOfCoarseTimes says that a pass leaves the order of nearby calls unchecked.
 func (r *tableReader) warnOfCoarseTimes() {
-	if r.opts.ExactTimes || r.rep.CoarseTimes != "" {
+	if r.opts.ExactTimes || remark.CoarseTimes.In(r.rep.Remarks) {
 		return
 	}
-	r.rep.warn("times such as %s have a resolution of only %v, so the order of calls within about that time is not "+
-		"checked, and a stale read can pass; log finer times, or pass --clock-error 0 if these are exact",
+	r.rep.add(remark.CoarseTimes, "times such as %s have a resolution of only %v, so the order of calls within about "+
+		"that time is not checked, and a stale read can pass; log finer times, or pass --clock-error 0 if these are exact",
 		cmp.Or(r.clock.first.text, "0"), time.Duration(r.resolution()))
-	r.rep.CoarseTimes = r.rep.Warnings[len(r.rep.Warnings)-1]
 }
 
 // findResolution sets Report.Resolution if the rows have a timestamp and a latency, and the timestamps are too coarse

@@ -312,7 +312,7 @@ func (d *dryRun) relevantRules() report.Rules {
 func (d *dryRun) listRemarks(warnings []spec.Remark) {
 	imported := d.Input.Imported
 	d.Report.DropRemarks(remark.DefaultLevel.Is) // LevelIsAssumed says that
-	notices := append(remark.FileReading.Notices(imported.Warnings...), d.Report.Notices()...)
+	notices := append(imported.Notices(), d.Report.Notices()...)
 	warnings = append(warnings, explain.ImportWarnings(imported)...)
 	if d.Subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)

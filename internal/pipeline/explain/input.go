@@ -120,33 +120,19 @@ func ImportWarnings(imported *importers.Report) spec.Remarks {
 	return algo.AppendNew(warnings, importWarningsFor(spec.Consistent, imported)...)
 }
 
-// importWarningsFor returns those of ImportWarnings that bear on one verdict. A choice about a column may make a
-// correct store fail (MayAccuse), or hide a violation (MayHide).
-func importWarningsFor(verdict spec.Kind, imported *importers.Report) (warnings spec.Remarks) {
-	// The brief text is for the verdict line, which mentions warnings only after a pass.
-	add := func(kind remark.Kind, brief string, texts ...string) {
-		for _, text := range texts {
-			warnings = append(warnings, kind.Warning(brief, text))
-		}
-	}
-	const guessed = "the way the table was read can hide a violation"
-	switch verdict {
-	case spec.Violation:
-		add(remark.ColumnGuessed, guessed, imported.MayAccuse...)
-	case spec.Consistent:
-		add(remark.ColumnGuessed, guessed, imported.MayHide...)
-		if imported.CoarseTimes != "" {
-			add(remark.CoarseTimes, "the times are too coarse to order nearby calls", imported.CoarseTimes)
-		}
-		if imported.UnfinishedReads != nil {
-			warnings = append(warnings, warningOfUnfinishedReads(imported.UnfinishedReads))
-		}
-	default:
+// importWarningsFor returns those of ImportWarnings that bear on one verdict.
+func importWarningsFor(verdict spec.Kind, imported *importers.Report) spec.Remarks {
+	if verdict != spec.Violation && verdict != spec.Consistent {
 		return nil
 	}
-	add(remark.LinesSkipped, "some text that may be an operation was left out", imported.UnknownLines...)
-	add(remark.TitleSkipped, "the text above the header was left out", imported.Titles...)
-	return warnings
+	warnings := imported.Doubts(remark.ColumnGuessed, verdict)
+	if coarse := imported.Doubts(remark.CoarseTimes, verdict); len(coarse) > 0 {
+		warnings = append(warnings, coarse[0]) // one is enough, even if several merged files have coarse times
+	}
+	if verdict == spec.Consistent && imported.UnfinishedReads != nil {
+		warnings = append(warnings, warningOfUnfinishedReads(imported.UnfinishedReads))
+	}
+	return slices.Concat(warnings, imported.Doubts(remark.LinesSkipped, verdict), imported.Doubts(remark.TitleSkipped, verdict))
 }
 
 // warningOfUnfinishedReads tells of the reads on these lines of a log of SQL statements. Isolation levels constrain

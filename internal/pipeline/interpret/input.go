@@ -5,7 +5,6 @@ package interpret
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -19,6 +18,7 @@ import (
 	"pinyon/internal/pipeline/read"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // Input is a valid history with the reading rules applied.
@@ -80,14 +80,17 @@ func Load(ctx context.Context, path string, o *settings.Options) (*Input, error)
 	return nil, errs.In(ctx.Err(), fmt.Errorf("%s: interrupted while reading", path))
 }
 
+// Note adds a notice about how the file was read for each text that is not empty.
+func (input *Input) Note(texts ...string) { remark.FileReading.Note(&input.Imported.Remarks, texts...) }
+
 // Notices are what the import did that a reader would not expect.
-func (input *Input) Notices() []string {
-	list := slices.Clone(input.Imported.Warnings)
+func (input *Input) Notices() spec.Remarks {
+	list := input.Imported.Notices()
 	if n := input.Imported.Skipped; n > 0 {
-		list = append(list, fmt.Sprintf("lines that were not read as operations: %d (-v shows the first)", n))
+		remark.FileReading.Note(&list, fmt.Sprintf("lines that were not read as operations: %d (-v shows the first)", n))
 	}
 	if dropped := input.Imported.Dropped; len(dropped) > 0 {
-		list = append(list, "not used in the check: "+SomeCounts(dropped))
+		remark.FileReading.Note(&list, "not used in the check: "+SomeCounts(dropped))
 	}
 	return list
 }

@@ -29,7 +29,7 @@ func (input *Input) joinRetries(o *settings.Options) error {
 	if joined.Retried > 0 {
 		input.Attempts = input.Raw
 		attempts := input.Raw.Len() - joined.Len() + joined.Retried
-		input.Imported.Warnings = append(input.Imported.Warnings, fmt.Sprintf("by their request ids, %d attempts count "+
+		input.Note(fmt.Sprintf("by their request ids, %d attempts count "+
 			"as %s; reports show the line of the first attempt that did not fail", attempts,
 			phrase.Count(joined.Retried, "operation")))
 	}

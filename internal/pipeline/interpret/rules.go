@@ -36,9 +36,7 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	input.Rules = ChooseReadingRules(o, &h.About, imported.Defaults)
 	input.allowForResolution(o)
 	if h.Header.Sessions == history.SessionsByClient { // a new process then stays in its session, as the user has asked
-		imported.Warnings = slices.DeleteFunc(slices.Clone(imported.Warnings), func(warning string) bool {
-			return strings.HasSuffix(warning, importers.SessionsAdvice)
-		})
+		imported.Remarks.DropRemarks(importers.RenamedProcesses.Is)
 	}
 	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[imported.Format])
 	if o.Model != "" && !o.Definitions.IsProgramIn(h.Header.Model) {
@@ -66,7 +64,7 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 		return nil, err
 	}
 	input.AnswerRemarks = remarks
-	imported.Warnings = slices.Concat(imported.Warnings, remarks.Unknown, remarks.notices)
+	input.Note(slices.Concat(remarks.Unknown, remarks.notices)...)
 	if len(o.Ignore) > 0 {
 		input.ignore(o.Ignore)
 		h = input.Raw
@@ -81,18 +79,14 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	}
 	// Under --async a process may have several calls in flight, which then go to separate processes.
 	if o.Parse.Async {
-		imported.Warnings = append(imported.Warnings, history.SplitAsync(h)...)
+		input.Note(history.SplitAsync(h)...)
 	}
 	// This repairs the times of a process whose clock was set back.
-	if notice := history.AbsorbClockSteps(h); notice != "" {
-		imported.Warnings = append(imported.Warnings, notice)
-	}
+	input.Note(history.AbsorbClockSteps(h))
 	if err := history.Validate(h); err != nil {
 		return input, err
 	}
-	if notice := history.NoticeOfSeparateSessions(h); notice != "" {
-		imported.Warnings = append(imported.Warnings, notice)
-	}
+	input.Note(history.NoticeOfSeparateSessions(h))
 	if o.Numeric == "equal" {
 		input.foldHints(o)
 	}
@@ -223,8 +217,7 @@ func (input *Input) ignore(patterns []string) {
 		if !slices.ContainsFunc(all, func(f string) bool { return models.MatchesOperation(p, f) }) {
 			// The last argument is the advice if no name is close to p.
 			advice := settings.DidYouMean(p, all, "that name had no effect")
-			notice := fmt.Sprintf("--ignore: no operation is named %q; %s", p, advice)
-			input.Imported.Warnings = append(input.Imported.Warnings, notice)
+			input.Note(fmt.Sprintf("--ignore: no operation is named %q; %s", p, advice))
 		}
 	}
 	if len(keep) < h.Len() {
@@ -232,7 +225,7 @@ func (input *Input) ignore(patterns []string) {
 		dropped := algo.Map(algo.SortedKeys(input.ignored), withCount)
 		input.Raw = h.Select(keep)
 		input.unfiltered = h
-		input.Imported.Warnings = append(input.Imported.Warnings, "ignored operations: "+strings.Join(dropped, ", "))
+		input.Note("ignored operations: " + strings.Join(dropped, ", "))
 	}
 }
 

@@ -35,6 +35,7 @@ import (
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -61,7 +62,9 @@ func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (ve
 	if err != nil {
 		return failed(err)
 	}
-	result.Notes = slices.Concat(v.Imported.Titles, v.Imported.UnknownLines, v.differences(), result.Notes)
+	leftOut := slices.Concat(algo.Filter(v.Imported.Remarks, remark.TitleSkipped.Is),
+		algo.Filter(v.Imported.Remarks, remark.LinesSkipped.Is))
+	result.Notes = slices.Concat(spec.Remarks(leftOut).Texts(), v.differences(), result.Notes)
 	return result, v.proof, nil
 }
 

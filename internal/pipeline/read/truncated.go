@@ -23,6 +23,7 @@ import (
 	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 )
 
 // readSegments reads what is left in the directory of an endless run, and prepares it as described above.
@@ -68,13 +69,13 @@ func readSegments(
 	}
 	h.Header.Initial = history.Absent
 	h.Header.InitialUnknown = true
-	imported.Warnings = append(imported.Warnings, fmt.Sprintf("the first %d lines were dropped (see --max-history), "+
+	remark.FileReading.Note(&imported.Remarks, fmt.Sprintf("the first %d lines were dropped (see --max-history), "+
 		"so this checks only the rest, from an unknown state, "+
 		"and counts %d operations at its start as pending",
 		cut.Lines, makeDependentsPending(h, cut.Until, skew, bound)))
 	// The run dropped the pending updates that were older than this.
 	if cut.Expires > 0 {
-		imported.Warnings = append(imported.Warnings, fmt.Sprintf("the verdict assumes that a pending operation "+
+		remark.FileReading.Note(&imported.Remarks, fmt.Sprintf("the verdict assumes that a pending operation "+
 			"takes effect within %v of its call, or never", cut.Expires))
 	}
 	return h, imported, nil

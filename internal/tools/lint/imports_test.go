@@ -23,6 +23,7 @@ var layers = [][]string{
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/ondemand", "internal/remark", "internal/traits",
 		"oracles/rule"},
+	{"engine/history/importers"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/allowance", "internal/effects", "internal/leveldef", "internal/witness"},
 	{"engine", "internal/taxonomy"},
 	{"consistency/internal/levels", "consistency/internal/subset"},

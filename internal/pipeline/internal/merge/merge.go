@@ -16,10 +16,12 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -102,7 +104,7 @@ func mergeLogs(
 		l.addEvents(all, shared != history.Absent)
 	}
 	if shared != history.Absent {
-		rep.Warnings = append(rep.Warnings, fmt.Sprintf("process %s appears in several files; "+
+		remark.FileReading.Note(&rep.Remarks, fmt.Sprintf("process %s appears in several files; "+
 			"each file's processes count as separate clients", shared.Label()))
 		qualifyNotes(all, logs)
 	}
@@ -114,15 +116,11 @@ func mergeLogs(
 // another. One client may well only read.
 func dropMatchedElsewhere(logs []nodeLog) {
 	for _, l := range logs {
-		own := l.report
-		isMatched := func(warning string) bool {
-			return slices.Contains(own.Unmatched, warning) && slices.ContainsFunc(logs, func(other nodeLog) bool {
-				return other.raw.Len() > 0 && !slices.Contains(other.report.Unmatched, warning)
+		l.report.Remarks.DropRemarks(func(r spec.Remark) bool {
+			return importers.IsUnmatched(r) && slices.ContainsFunc(logs, func(other nodeLog) bool {
+				return other.raw.Len() > 0 && !slices.Contains(other.report.Remarks, r)
 			})
-		}
-		own.Warnings = slices.DeleteFunc(own.Warnings, isMatched)
-		own.MayAccuse = slices.DeleteFunc(own.MayAccuse, isMatched)
-		own.MayHide = slices.DeleteFunc(own.MayHide, isMatched)
+		})
 	}
 }
 
@@ -296,8 +294,6 @@ func widenClockError(all *history.ClockError, own history.ClockError) bool {
 func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	own := l.report
 	named := func(text string) string { return l.raw.Path + ": " + text }
-	// The warning that gives a file's time origin does not apply once the files are merged.
-	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool { return w == own.AboutOrigin })
 	all.OK += own.OK
 	all.Fail += own.Fail
 	all.Info += own.Info
@@ -309,25 +305,22 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 		all.BareTime.IsBesideUnits = true
 	}
 	all.KeyField = cmp.Or(all.KeyField, own.KeyField)
-	all.Warnings = append(all.Warnings, phrase.Each(own.Warnings, named)...)
-	all.MayAccuse = append(all.MayAccuse, phrase.Each(own.MayAccuse, named)...)
-	all.MayHide = append(all.MayHide, phrase.Each(own.MayHide, named)...)
-	all.UnknownLines = append(all.UnknownLines, phrase.Each(own.UnknownLines, named)...)
-	all.Titles = append(all.Titles, phrase.Each(own.Titles, named)...)
+	// A file's own time origin does not apply once the files are merged.
+	for _, r := range own.Remarks.Without(importers.TimeOrigin.Is) {
+		r.Text = named(r.Text)
+		all.Remarks = append(all.Remarks, r)
+	}
 	all.SkippedFirst = append(all.SkippedFirst, phrase.Each(own.SkippedFirst, named)...)
 	all.Resolution = max(all.Resolution, own.Resolution)
-	if all.CoarseTimes == "" && own.CoarseTimes != "" {
-		all.CoarseTimes = named(own.CoarseTimes)
-	}
 	all.AbortedReads += own.AbortedReads
 	all.UnfinishedReads = append(all.UnfinishedReads, own.UnfinishedReads...)
 	for field, n := range own.Dropped {
 		all.Dropped[field] += n
 	}
 	if l.raw.Len()+len(l.raw.Notes) == 0 {
-		all.Warnings = append(all.Warnings, named("it has no operations"))
+		remark.FileReading.Note(&all.Remarks, named("it has no operations"))
 	} else if l.raw.Header.TimeOrigin == 0 && !agreeOnStart(l, first) {
-		all.Warnings = append(all.Warnings, named("it started at a different time from "+first.raw.Path+
+		remark.FileReading.Note(&all.Remarks, named("it started at a different time from "+first.raw.Path+
 			"; if each counts from its own start, set time_origin"))
 	}
 }
