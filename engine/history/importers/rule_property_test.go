@@ -248,9 +248,9 @@ func readingOf(text string, o Options) (operations, complaints string) {
 func TestEveryMappedCellMatters(t *testing.T) {
 	for i, style := range logStyles {
 		t.Run(style.name, func(t *testing.T) {
-			for seed := range effort.Cases(1, 40) {
-				notation := slices.Sorted(maps.Keys(notations))[(i+seed)%len(notations)]
-				checkEveryCell(t, style, notation, seed)
+			for round := range effort.Cases(2, 20) {
+				notation := slices.Sorted(maps.Keys(notations))[round%len(notations)]
+				checkEveryCell(t, style, notation, round*len(logStyles)+i)
 			}
 		})
 	}
