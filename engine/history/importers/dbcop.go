@@ -58,15 +58,16 @@ type dbcopTransaction struct {
 	steps     []rowStep
 }
 
-// dbcopReader parses the file, from the offset at up to end.
+// dbcopReader parses the file.
 type dbcopReader struct {
-	jsonRows
+	*jsonRows
 	transactions []dbcopTransaction
 }
 
 // readDbcop is the reader of the format dbcop. Each session becomes a process, and each transaction an operation.
 func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &dbcopReader{jsonRows: jsonRows{src: src, end: len(src.text), isLazy: true}}
+	r := &dbcopReader{jsonRows: src.jsonFrom(0)}
+	r.isLazy = true
 	read := r.readJSON
 	if dbcopTextStart().MatchString(phrase.FirstLine(afterComments(src.text))) {
 		read = r.readText
@@ -84,7 +85,7 @@ func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
 }
 
 func (r *dbcopReader) readJSON() error {
-	if r.next() == '{' {
+	if r.nextIs('{') {
 		if _, err := r.enter([]string{"data"}); err != nil {
 			return err
 		}
@@ -148,7 +149,7 @@ func dbcopStepOfText(event string) (step rowStep, ok bool) {
 
 // transaction reads one transaction of the given session. Events that are marked as unsuccessful are dropped.
 func (r *dbcopReader) transaction(session int) error {
-	start := r.at
+	start := r.at()
 	fields, err := r.object()
 	if err == nil {
 		err = r.src.interrupted(int32(len(r.transactions)))

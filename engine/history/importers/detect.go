@@ -103,7 +103,7 @@ func detectObject(src *source, text string) (name, why string, err error) {
 	if !strings.HasPrefix(afterSpace(text, 1), `"`) {
 		return src.only(kvMap(text))
 	}
-	r := &jsonRows{src: src, at: len(src.text) - len(text), end: len(src.text)}
+	r := src.jsonFrom(len(src.text) - len(text))
 	// The file may turn out to be a table, so accept the values that only tables have.
 	src.isTable = true
 	es, err := r.object()

@@ -41,7 +41,7 @@ package importers
 //   - intervals: collects operations from formats that record a call and its return together. Its field h is the
 //     history so far, and names has the file's name for each process number. add(process, op, line) appends an
 //     operation, where line may be 0 for none, and finish returns the history.
-//   - edn, jsonRows: cursors over EDN (Clojure's notation, which Jepsen writes) and JSON text. at is the offset. An
+//   - edn, jsonRows: cursors over EDN (Clojure's notation, which Jepsen writes) and JSON text. at gives the offset. An
 //     entry is one field of a map or object: its name (key), its value (value, or val()) and its offset (at).
 //   - Report.warnMayHide, warnMayAccuse: warn of an interpretation that can hide a violation, or cause a false one.
 //     warnEitherWay is for one that can do both, and warn only informs. Each adds a remark to Report.Remarks.

@@ -2,196 +2,172 @@ package importers
 
 import (
 	"cmp"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
+	"io"
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
-// jsonRows reads the JSON objects that stand one after another in a text, as
-// flat lists of fields. Only the outermost level is read here, for the places
-// of its fields; the values go to history.ParseValue, which is strict.
+// jsonRows reads JSON objects from a part of a source, as flat lists of fields. The decoder checks the grammar and
+// finds the fields. Their names and values are then cut from the source, so that they need no copies.
 type jsonRows struct {
-	src *source
-	at  int
-	end int // where the text to read ends
+	src       *source
+	decoder   jsontext.Decoder
+	from, end int // the part of the source that the decoder reads
 	// isLazy leaves the objects and arrays in fields as entry.literal, for a caller that wants only parts of them.
 	isLazy bool
 	fields []entry // of the last object; the next one reuses the list, so no caller may keep it
-
-	// skipsValues leaves all values unparsed. A field then has only its key, and its value as src, which starts at at.
-	skipsValues bool
 }
 
-func jsonSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
-
-func (r *jsonRows) skip() {
-	for r.at < r.end && jsonSpace(r.src.text[r.at]) {
-		r.at++
-	}
+// jsonFrom returns a reader of the text from an offset on.
+func (s *source) jsonFrom(from int) *jsonRows {
+	r := &jsonRows{src: s}
+	r.seek(from, len(s.text))
+	return r
 }
 
-// next passes white space and returns the byte there, 0 at the end.
-func (r *jsonRows) next() byte {
-	r.skip()
-	if r.at >= r.end {
-		return 0
-	}
-	return r.src.text[r.at]
+// seek starts anew, with the text between two offsets.
+func (r *jsonRows) seek(from, end int) {
+	r.from = from
+	r.end = end
+	r.decoder.Reset(strings.NewReader(r.src.text[from:end]))
 }
 
-// object reads the object at the current place.
-func (r *jsonRows) object() ([]entry, error) {
-	start := r.at
-	if r.next() != '{' {
-		return nil, r.src.errorAt(r.at, "expected a JSON object")
+// consumed returns the offset behind the last token that was read.
+func (r *jsonRows) consumed() int { return r.from + int(r.decoder.InputOffset()) }
+
+// at returns the offset of the next token, which in a list or an object may follow a separator.
+func (r *jsonRows) at() int {
+	between := " \t\r\n"
+	if r.decoder.StackDepth() > 0 {
+		between = " \t\r\n,:"
 	}
-	r.at++
-	if r.fields == nil {
-		r.fields = make([]entry, 0, 8)
+	return r.end - len(strings.TrimLeft(r.src.text[r.consumed():r.end], between))
+}
+
+// nextIs reports whether the next token starts with a byte.
+func (r *jsonRows) nextIs(c byte) bool {
+	at := r.at()
+	return at < r.end && r.src.text[at] == c
+}
+
+// nextText reads the next value or name, and returns it as it was written.
+func (r *jsonRows) nextText() (text string, at int, err error) {
+	value, err := r.decoder.ReadValue()
+	at = r.consumed() - len(value)
+	return r.src.text[at : at+len(value)], at, err
+}
+
+// locate turns an error of the decoder into one with a line and a column. Other errors, and nil, stay as they are.
+func (r *jsonRows) locate(err error) error {
+	syntax, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok {
+		return err
 	}
-	es := r.fields[:0]
-	var keys algo.Repeats
-	for c := r.next(); c != '}'; c = r.next() {
-		if len(es) > 0 {
-			if c != ',' {
-				return nil, r.unclosed(start, "expected ',' or '}'")
-			}
-			r.at++
-			r.skip()
-		}
-		e, err := r.field(start)
+	at := r.from + int(syntax.ByteOffset)
+	if syntax.Err == jsontext.ErrDuplicateName {
+		return r.src.errorAt(at, "duplicate field %q; remove or rename one of the two", syntax.JSONPointer.LastToken())
+	}
+	return r.src.errorAt(at, "malformed JSON: %v; correct it here, or in the program that wrote it", syntax.Err)
+}
+
+// enclosed reads a list or an object, calling item, which must consume one element or field, until the closing bracket.
+func (r *jsonRows) enclosed(closing jsontext.Kind, item func() error) error {
+	_, err := r.decoder.ReadToken()
+	for err == nil && r.decoder.PeekKind() != closing {
+		err = item()
+	}
+	if err == nil {
+		_, err = r.decoder.ReadToken()
+	}
+	return err
+}
+
+// members reads the next object. visit gets the name of each field and the offset of that name, and must consume the value.
+func (r *jsonRows) members(visit func(name string, at int) error) error {
+	start := r.at()
+	if !r.nextIs('{') {
+		return r.src.errorAt(start, "expected a JSON object")
+	}
+	err := r.enclosed('}', func() error {
+		quoted, at, err := r.nextText()
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if keys.Again(e.key) {
-			return nil, r.src.errorAt(e.at, "duplicate field %q", e.key)
+		name := quoted[1 : len(quoted)-1]
+		if strings.Contains(name, `\`) {
+			unquoted, _ := jsontext.AppendUnquote(nil, quoted) // the decoder has checked the escapes
+			name = string(unquoted)
 		}
-		es = append(es, e)
+		return visit(name, at)
+	})
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return r.src.errorAt(start, "unclosed object; if the file was cut off, complete the object or remove it")
 	}
-	r.at++
-	r.fields = es // it may have grown
-	return es, nil
+	return r.locate(err)
 }
 
-func (r *jsonRows) unclosed(start int, expected string) error {
-	if r.at >= r.end {
-		return r.src.errorAt(start, "unclosed object")
+// object reads the next object.
+func (r *jsonRows) object() ([]entry, error) {
+	r.fields = r.fields[:0]
+	err := r.members(func(name string, nameAt int) error {
+		text, at, err := r.nextText()
+		if err != nil {
+			return err
+		}
+		r.fields = append(r.fields, entry{key: name, src: text, at: nameAt})
+		err = r.parse(&r.fields[len(r.fields)-1])
+		if syntax, ok := errors.AsType[*history.SyntaxError](err); ok {
+			at += syntax.Offset
+		}
+		if err != nil {
+			return r.src.errorAt(at, "%v", err)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
-	return r.src.errorAt(r.at, "%s", expected)
+	return r.fields, nil
 }
 
-// field reads "name": value.
-func (r *jsonRows) field(start int) (e entry, err error) {
-	e.at = r.at
-	if r.next() != '"' {
-		return e, r.unclosed(start, "expected a quoted field name")
-	}
-	if quoted := plainString(r.src.text[:r.end], r.at); quoted != "" {
-		e.key, r.at = quoted[1:len(quoted)-1], r.at+len(quoted)
-	} else if name, _, err := nextJSON(r, history.ParseValue); err != nil {
-		return e, err
-	} else {
-		e.key, _ = name.Str()
-	}
-	if r.next() != ':' {
-		return e, r.unclosed(start, "expected ':'")
-	}
-	r.at++
-	c := r.next()
-	if r.skipsValues {
-		e.at = r.at
-		r.at = r.extent()
-		e.src = r.src.text[e.at:r.at]
-		return e, nil
-	}
-	if r.isLazy && (c == '{' || c == '[') {
-		e.src = r.src.text[r.at:r.extent()]
-		if literal, err := history.ParseLiteral(e.src); err == nil { // otherwise parseField may yet accept it
-			e.literal = literal
-			r.at += len(e.src)
-			return e, nil
+// parse fills in the value or the literal of a field. Valid JSON may still be no value, as is {"$kw": 1}.
+func (r *jsonRows) parse(e *entry) (err error) {
+	isEventValue := e.key == "value" && r.src.format == "elle-json"
+	if isEventValue || r.isLazy && (e.src[0] == '{' || e.src[0] == '[') {
+		e.literal, err = history.ParseLiteral(e.src)
+		if err == nil || isEventValue {
+			return err
 		}
 	}
-	if e.key == "value" && r.src.format == "elle-json" {
-		e.literal, e.src, err = nextJSON(r, history.ParseLiteral)
-	} else {
-		e.value, e.src, err = nextJSON(r, r.src.parseField)
+	e.value, err = history.ParseValue(e.src)
+	// A table may have the operators of MongoDB, such as {"$inc": {"n": 1}}, which look like Pinyon's own special
+	// values. Such a field is kept as a text, which a path can still lead into.
+	if err != nil && r.src.isTable && operatorField().MatchString(e.src) {
+		e.value = history.String(e.src)
+		return nil
 	}
-	return e, err
-}
-
-// parseField is history.ParseValue, except that a table may have the operators of MongoDB, such as {"$inc": {"n": 1}}.
-// They look like Pinyon's own special values. Such a field is kept as a text, which a path can still lead into.
-func (s *source) parseField(text string) (history.Value, error) {
-	v, err := history.ParseValue(text)
-	if err != nil && s.isTable && operatorField().MatchString(text) && json.Valid([]byte(text)) {
-		return history.String(text), nil
-	}
-	return v, err
+	return err
 }
 
 var operatorField = lazyregexp.New(`"\$(set" *: *\{|` +
 	`(setOnInsert|inc|unset|push|addToSet|eq|exists|oid|date|number\w+|timestamp)")`)
 
-// nextJSON parses the value at the current place and returns its text too.
-func nextJSON[V any](r *jsonRows, parse func(string) (V, error)) (V, string, error) {
-	from := r.at
-	text := r.src.text[from:r.extent()]
-	v, err := parse(text)
-	if err != nil {
-		if syntax, ok := errors.AsType[*history.SyntaxError](err); ok {
-			from += syntax.Offset
-		}
-		return v, "", r.src.errorAt(from, "%v", err)
-	}
-	r.at += len(text)
-	return v, text, nil
-}
-
-// extent returns where the value at the current place ends, as far as quotes
-// and brackets tell.
-func (r *jsonRows) extent() int {
-	depth, quoted := 0, false
-	for i := r.at; i < r.end; i++ {
-		switch c := r.src.text[i]; {
-		case quoted && c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-			if !quoted && depth == 0 {
-				return i + 1
-			}
-		case quoted:
-		case c == '{' || c == '[':
-			depth++
-		case c == '}' || c == ']':
-			if depth--; depth < 0 {
-				return i
-			}
-			if depth == 0 {
-				return i + 1
-			}
-		case depth == 0 && (c == ',' || c == ':' || jsonSpace(c)):
-			return i
-		}
-	}
-	return r.end
-}
-
 // objects calls visit with each JSON object of the source: one after another,
 // or the elements of one array.
 func (s *source) objects(visit func(es []entry, at int) error) error {
-	return (&jsonRows{src: s, end: len(s.text)}).objects(visit)
+	return s.jsonFrom(0).objects(visit)
 }
 
 // lazyObjects is objects with jsonRows.isLazy.
 func (s *source) lazyObjects(visit func(es []entry, at int) error) error {
-	return (&jsonRows{src: s, end: len(s.text), isLazy: true}).objects(visit)
+	r := s.jsonFrom(0)
+	r.isLazy = true
+	return r.objects(visit)
 }
 
 func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
@@ -207,7 +183,7 @@ func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 			return err
 		}
 		count++
-		start := r.at
+		start := r.at()
 		es, err := r.object()
 		if err != nil {
 			return err
@@ -215,52 +191,44 @@ func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 		return visit(es, start)
 	}
 	mayHaveText := s.isTable && s.layout.rowsAt == nil
-	if r.next() == '[' && (!mayHaveText || jsonStart().MatchString(s.text)) {
+	if r.nextIs('[') && (!mayHaveText || jsonStart().MatchString(s.text)) {
 		return cmp.Or(r.list("operations", element), r.expectEnd())
 	}
-	for err == nil && r.next() != 0 {
-		if !mayHaveText || r.next() == '{' {
+	for err == nil && r.at() < r.end {
+		if !mayHaveText || r.nextIs('{') {
 			err = element()
 			continue
 		}
 		// In a log that is read as a table, a line of text is a row without cells, unless it may be damaged JSON.
-		line := phrase.FirstLine(s.text[r.at:])
+		at := r.at()
+		line := phrase.FirstLine(s.text[at:])
 		braces := strings.Count(line, "{")
 		if braces != strings.Count(line, "}") || braces > 0 && strings.Contains(line, `":`) {
-			return s.errorAt(r.at, "expected a JSON object; if the line is no operation, remove it")
+			return s.errorAt(at, "expected a JSON object; if the line is no operation, remove it")
 		}
-		err = visit(nil, r.at)
-		r.at += len(line)
+		err = visit(nil, at)
+		r.seek(at+len(line), r.end)
 	}
 	return err
 }
 
-// list calls element, which must consume one element, for each element of the JSON array at the current offset. of
-// names the elements in error messages.
+// list calls element, which must consume one element, for each element of the next JSON array. of names the elements in
+// error messages.
 func (r *jsonRows) list(of string, element func() error) error {
-	if r.next() != '[' {
-		return r.src.errorAt(r.at, "expected a list of %s", of)
+	if !r.nextIs('[') {
+		return r.src.errorAt(r.at(), "expected a list of %s", of)
 	}
-	r.at++
-	for first := true; r.next() != ']'; first = false {
-		if !first {
-			if r.next() != ',' {
-				return r.src.errorAt(r.at, "expected ',' or ']' in the list of %s", of)
-			}
-			r.at++
-			r.skip()
+	return r.locate(r.enclosed(']', func() error {
+		if r.decoder.PeekKind() == jsontext.KindInvalid {
+			return r.src.errorAt(r.at(), "expected ',' or ']' in the list of %s", of)
 		}
-		if err := element(); err != nil {
-			return err
-		}
-	}
-	r.at++
-	return nil
+		return element()
+	}))
 }
 
 func (r *jsonRows) expectEnd() error {
-	if r.next() != 0 {
-		return r.src.errorAt(r.at, "unexpected text after the end of the history")
+	if at := r.at(); at < r.end {
+		return r.src.errorAt(at, "unexpected text after the end of the history")
 	}
 	return nil
 }

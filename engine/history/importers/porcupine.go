@@ -14,10 +14,7 @@ import (
 // Porcupine's Operation (github.com/anishathalye/porcupine, porcupine.go), and is
 // none of an etcd report, which has them too.
 func porcupineShape(text string) bool {
-	r := &jsonRows{src: &source{text: text, lastLine: 1}, end: len(text)}
-	if r.next() == '[' {
-		r.at++
-	}
+	r := (&source{text: strings.TrimPrefix(afterSpace(text, 0), "["), lastLine: 1}).jsonFrom(0)
 	es, _ := r.object() // none if it is no object
 	fields := map[string]history.Value{}
 	for _, e := range es {

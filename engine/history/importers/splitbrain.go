@@ -21,11 +21,13 @@ var splitbrainFields = map[string]history.Kind{
 // stand on one line, so the times decide the order.
 func readSplitbrain(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	x := newIntervals(src)
+	r := src.jsonFrom(0)
 	err := src.lines(func(text string, line int32, at int) error {
 		if strings.TrimSpace(text) == "" {
 			return nil
 		}
-		row, err := readSplitbrainRow(src, at, at+len(text))
+		r.seek(at, at+len(text))
+		row, err := readSplitbrainRow(r, at)
 		if err != nil {
 			return err
 		}
@@ -39,15 +41,15 @@ func readSplitbrain(src *source, o *Options, rep *Report) (*history.Raw, error) 
 	return x.finish(o, rep)
 }
 
-func readSplitbrainRow(src *source, at, end int) (splitbrainRow, error) {
+func readSplitbrainRow(r *jsonRows, at int) (splitbrainRow, error) {
 	row := splitbrainRow{}
-	r := &jsonRows{src: src, at: at, end: end}
+	src := r.src
 	es, err := r.object()
 	if err != nil {
 		return row, err
 	}
-	if r.next() != 0 {
-		return row, src.errorAt(r.at, "unexpected text after the operation")
+	if r.at() < r.end {
+		return row, src.errorAt(r.at(), "unexpected text after the operation")
 	}
 	for _, e := range es {
 		want, known := splitbrainFields[e.key]

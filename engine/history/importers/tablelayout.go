@@ -5,10 +5,7 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 	"strings"
-
-	"pinyon/internal/algo"
 )
 
 // layout says where the rows of a table are. The zero value is for an ordinary table.
@@ -22,29 +19,35 @@ type layout struct {
 // enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
 // passes over.
 func (r *jsonRows) enter(path []string) (others []string, err error) {
-	r.skipsValues = true
-	defer func() { r.skipsValues = false }()
 	for _, wanted := range path {
-		start := r.at
-		if r.next() != '{' {
-			return nil, r.src.errorAt(r.at, "expected a JSON object, because the mapping has rows=")
+		start := r.at()
+		if !r.nextIs('{') {
+			return nil, r.src.errorAt(start, "expected a JSON object, because the mapping has rows=")
 		}
-		fields, err := r.object()
+		var names []string
+		var from, end int // of the wanted value
+		err := r.members(func(name string, _ int) error {
+			at := r.at()
+			err := r.decoder.SkipValue()
+			if name == wanted {
+				from, end = at, r.consumed()
+			} else {
+				names = append(names, name)
+			}
+			return err
+		})
 		if err := cmp.Or(err, r.expectEnd()); err != nil {
 			return nil, err
 		}
-		names := algo.Map(fields, func(f entry) string { return f.key })
-		at := slices.Index(names, wanted)
-		if at < 0 {
+		if end == 0 {
 			return nil, r.src.errorAt(start, "there is no field %q with the operations%s", wanted,
 				likely(wanted, names, "the fields are "))
 		}
-		r.at = fields[at].at
-		r.end = r.at + len(fields[at].src)
-		others = append(others, slices.Delete(names, at, at+1)...)
+		r.seek(from, end)
+		others = append(others, names...)
 	}
-	if r.next() != '[' {
-		return nil, r.src.errorAt(r.at, "expected a list of operations in %s", strings.Join(path, "."))
+	if !r.nextIs('[') {
+		return nil, r.src.errorAt(r.at(), "expected a list of operations in %s", strings.Join(path, "."))
 	}
 	return others, nil
 }
