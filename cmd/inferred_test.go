@@ -37,7 +37,7 @@ func TestRecordedHistoriesWithoutModel(t *testing.T) {
 	}
 	count := map[string]int{}
 	for _, h := range all {
-		if raw, read, err := pinyon.ReadFile(t.Context(), h.path, pinyon.Options{}); err == nil && raw.Header.Model != "" && !strings.Contains(strings.Join(read.Warnings, ""), "inferred from") {
+		if raw, read, err := pinyon.ReadFile(t.Context(), h.path, pinyon.Options{}); err == nil && raw.Header.Model != "" && !strings.Contains(strings.Join(read.Remarks.Texts(), ""), "inferred from") {
 			count["name their model"]++
 			continue
 		}
