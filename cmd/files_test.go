@@ -46,9 +46,9 @@ func TestMalformedFilesGetNoVerdict(t *testing.T) {
 			if stdout != "" {
 				t.Errorf("stdout holds %q", stdout)
 			}
-			stderr, _, hasProposal := strings.Cut(stderr, "The file can also be read as a table. Pinyon proposes:")
-			if hasProposal != alsoTables[filepath.Base(path)] {
-				t.Errorf("a mapping is proposed: %v", hasProposal)
+			stderr, _, hasDraft := strings.Cut(stderr, "The file can also be read as a table. Here is a draft:")
+			if hasDraft != alsoTables[filepath.Base(path)] {
+				t.Errorf("a mapping is drafted: %v", hasDraft)
 			}
 			want := `^pinyon: (op \d+ \()?` + regexp.QuoteMeta(path) + `:\d+(:\d+)?\)?: .{10,}\n$`
 			if !regexp.MustCompile(want).MatchString(stderr) {

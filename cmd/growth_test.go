@@ -59,7 +59,7 @@ func TestAllocationsGrowNoFasterThanTheHistory(t *testing.T) {
 	}
 }
 
-func TestVeryWideTableGetsNoProposal(t *testing.T) {
+func TestVeryWideTableGetsNoDraft(t *testing.T) {
 	t.Chdir(t.TempDir())
 	header, row := "client,op,value,start,end", "0,write,1,0,10"
 	for i := range 2000 {

@@ -52,7 +52,7 @@ func testPrintedCommands(t *testing.T, dir string) {
 	t.Logf("ran %d commands", count)
 }
 
-// printedCommand matches a proposal, the lines after a violation, and a command at the end of a notice.
+// printedCommand matches a draft, the lines after a violation, and a command at the end of a notice.
 var printedCommand = regexp.MustCompile(`(?m)(^  |^recheck +|^report +|: )pinyon check (.*)`)
 
 // runPrintedCommands tests and counts the commands in out, which a check with the words given has printed.
@@ -63,9 +63,9 @@ func runPrintedCommands(t *testing.T, given []string, out string) (count int) {
 			t.Fatalf("a shell cannot read %s: %v", match[0], err)
 		}
 		words := strings.Split(strings.TrimSuffix(string(split), "\x00"), "\x00")
-		isProposal := match[1] == "  "
-		kept := questionOf(t, words, isProposal)
-		for _, part := range questionOf(t, given, isProposal) {
+		isDraft := match[1] == "  "
+		kept := questionOf(t, words, isDraft)
+		for _, part := range questionOf(t, given, isDraft) {
 			if !slices.Contains(kept, part) {
 				t.Errorf("%s is missing from\n%s", part, match[0])
 			}
@@ -73,9 +73,13 @@ func runPrintedCommands(t *testing.T, given []string, out string) (count int) {
 		code, next := checkWords(t, words)
 		count++
 		switch {
-		case !isProposal && code != cli.ExitViolation:
+		case !isDraft && code != cli.ExitViolation:
 			t.Errorf("%s\nshows no violation:\n%s", match[0], next)
-		case !isProposal:
+		case !isDraft:
+		case strings.Contains(out, "Replace each ?"), strings.Contains(out, "the command will stop with"):
+			if code < cli.ExitUsage {
+				t.Errorf("%s\nruns, although the draft says that it will not:\n%s", match[0], next)
+			}
 		case code >= cli.ExitUsage && !strings.Contains(next, "Say which reading is right"):
 			t.Errorf("%s\nfails:\n%s", match[0], next)
 		case code == cli.ExitViolation:
@@ -98,9 +102,9 @@ func checkWords(t *testing.T, words []string) (code int, out string) {
 	return code, text.String()
 }
 
-// questionOf lists the flags of a check with their values, and the files if they are one history. A proposal must also
+// questionOf lists the flags of a check with their values, and the files if they are one history. A draft must also
 // keep the flags about the output.
-func questionOf(t *testing.T, words []string, isProposal bool) (parts []string) {
+func questionOf(t *testing.T, words []string, isDraft bool) (parts []string) {
 	flags := (&app{Console: &cli.Console{}}).checkCommand().Flags()
 	if err := flags.Parse(words); err != nil {
 		t.Fatalf("%q: %v", words, err)
@@ -111,29 +115,11 @@ func questionOf(t *testing.T, words []string, isProposal bool) (parts []string) 
 	aboutOutput := strings.Fields("explain verbose follow expect html proof junit counterexample")
 	flags.Visit(func(f *pflag.Flag) {
 		switch {
-		case isProposal && f.Name == "map":
-			for _, assignment := range logtext.SplitEscaped(f.Value.String(), ',') {
-				parts = append(parts, gistOf(assignment)...)
-			}
-		case isProposal || !slices.Contains(aboutOutput, f.Name):
+		case isDraft && f.Name == "map":
+			parts = append(parts, logtext.SplitEscaped(f.Value.String(), ',')...)
+		case isDraft || !slices.Contains(aboutOutput, f.Name):
 			parts = append(parts, "--"+f.Name+" "+f.Value.String())
 		}
 	})
-	return parts
-}
-
-// gistOf returns what a proposal must keep of an assignment. It may restate in=value as in.put=value, and ok=200|412 as
-// accepted.cas=200 and refused.cas=412, both of which count as ok.
-func gistOf(assignment string) (parts []string) {
-	name, values, _ := strings.Cut(assignment, "=")
-	switch base, _, _ := strings.Cut(name, "."); base {
-	case "in", "out", "key", "process", "outcome", "fail", "info":
-		name = base
-	case "ok", "accepted", "refused", "missing":
-		name = "ok"
-	}
-	for _, value := range logtext.SplitEscaped(values, '|') {
-		parts = append(parts, name+"="+value)
-	}
 	return parts
 }

@@ -1,6 +1,6 @@
 package logtext
 
-// This file splits the text of a mapping, in which a backslash escapes the next character.
+// This file splits and writes the text of a mapping, in which a backslash escapes the next character.
 
 import "strings"
 
@@ -32,4 +32,12 @@ func Unescape(text string) string {
 		b.WriteByte(text[k])
 	}
 	return b.String()
+}
+
+// Escape writes a name or a word so that a mapping takes it as it is.
+func Escape(text string) string {
+	if text == "?" { // it would be a hole
+		return `\?`
+	}
+	return strings.NewReplacer(`\`, `\\`, ",", `\,`, "=", `\=`, "+", `\+`, "|", `\|`).Replace(text)
 }

@@ -43,7 +43,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		o.TriesUnits = o.CanReadAgain(path)
 		input, err := interpret.Load(ctx, path, &o)
 		if err != nil {
-			return withProposal(ctx, path, o, err)
+			return withDraft(ctx, path, o, err)
 		}
 		r.Report.Format = input.Imported.Format
 		r.Report.Import = input.Imported.Lines()

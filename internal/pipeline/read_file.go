@@ -30,7 +30,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	o.Converting = true
 	input, err := interpret.Load(ctx, path, &o)
 	if malformed, ok := errors.AsType[*history.Error](err); ok && malformed.NoFormat {
-		err = fmt.Errorf("%w. pinyon check can propose such a mapping", err)
+		err = fmt.Errorf("%w. pinyon check can draft such a mapping", err)
 	}
 	if err != nil {
 		return nil, nil, errs.Classify(err)
@@ -74,20 +74,12 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 // DryRun reports how the history at path is understood. It implements pinyon.DryRun. The report is never nil, and
 // also has the error.
 func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error) {
-	out := &report.DryRun{
-		Path:    o.Title(path),
-		Oracles: []report.DryRunOracle{}, Kinds: []report.OperationKind{}, Unused: []report.Unused{},
-		Assumptions: []string{}, Notices: []string{}, Warnings: []string{},
-	}
-	if !o.IsDraft {
-		o.Parse.Transcript = &importers.Transcript{}
-	}
+	out := newDryRun(path, o)
 	run := func() error {
-		input, err := interpret.Load(ctx, path, &o)
-		if err != nil {
-			return withProposal(ctx, path, o, err)
+		err := describe(ctx, out, path, &o)
+		if err != nil && out.Format == "" { // the file could not be read
+			return withDraft(ctx, path, o, err)
 		}
-		err = dryrun.Describe(ctx, out, input, &o)
 		return withRestOfMapping(ctx, path, o, err)
 	}
 	var err error
@@ -96,4 +88,22 @@ func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error)
 	}
 	out.Err = errs.Classify(err)
 	return out, out.Err
+}
+
+func newDryRun(path string, o Options) *report.DryRun {
+	return &report.DryRun{
+		Path:    o.Title(path),
+		Oracles: []report.DryRunOracle{}, Kinds: []report.OperationKind{}, Unused: []report.Unused{},
+		Assumptions: []string{}, Notices: []string{}, Warnings: []string{},
+	}
+}
+
+// describe reads and decodes the history at path, and fills in out. The definitions of o must be resolved.
+func describe(ctx context.Context, out *report.DryRun, path string, o *Options) error {
+	o.Parse.Transcript = &importers.Transcript{}
+	input, err := interpret.Load(ctx, path, o)
+	if err != nil {
+		return err
+	}
+	return dryrun.Describe(ctx, out, input, o)
 }

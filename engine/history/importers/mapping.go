@@ -20,7 +20,8 @@ Lines. It is a comma-separated list of assignments:
 
     process=client_id,f=op,key=key,in=value,out=output,invoke=call_ns,return=return_ns
 
-If the mapping lacks something essential, pinyon check proposes the rest.
+If the mapping lacks something essential, pinyon check prints a draft with a ?
+for each open question. A mapping does not run while it has such a hole.
 
 Where the rows are:
 
@@ -75,10 +76,11 @@ Columns:
 A column may be a path, such as data.value. In a list or a text, args.0 is the
 first element or word, and url.cas is what follows cas=. rows.*.id is the id of
 each element. a+b joins columns, as in process=host+thread or invoke=date+time,
-except in type, found, took, prefix and steps. A backslash escapes the next
-character.
+except in type, found, took, prefix and steps. Repeating process or key joins
+too. A backslash escapes the next character.
 
-Words, with alternatives separated by | and defaults in brackets:
+Words, with defaults in brackets. To give several, separate them by |, or repeat
+the name:
 
     ok       the store answered, even if with 404 [true]
     fail     had no effect [false]
@@ -91,8 +93,7 @@ Words, with alternatives separated by | and defaults in brackets:
              Here Timeout* stands for every status that starts with Timeout
     skip     operations that are left out, such as skip=ping [none]; skip= means
              the rows that name no operation
-    unused   columns that a proposal need not explain [none]; with unused.x,
-             only in the rows of the operation x
+    unused   columns that a draft need not ask about [none]
     pending  return times that mean "never", such as pending=-1 [none]
     committed the numbers with which a successful commit answers [none]
     start    [invoke, invocation, call, start, request]
@@ -147,6 +148,7 @@ type Mapping struct {
 	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed
 	statusStarts    []ownStatus          // those of ownWords that end in *
 	ownOperations   map[string]bool      // the operations of ownWords, and whether a row has each
+	stated, holes   []string             // the assignments as they were written
 }
 
 // column is the name of a column, or a path into one.
@@ -207,6 +209,11 @@ func parseMapping(text, order string) (*Mapping, error) {
 	for _, part := range logtext.SplitEscaped(text, ',') {
 		sides := logtext.SplitEscaped(part, '=')
 		name, value := strings.TrimSpace(sides[0]), strings.Join(sides[1:], "=")
+		if isHole(name, value) {
+			m.holes = append(m.holes, part)
+			continue
+		}
+		m.stated = append(m.stated, part)
 		if field, isField := strings.CutPrefix(name, "field."); isField && field != "" && len(sides) > 1 {
 			if _, twice := m.fields[logtext.Unescape(field)]; twice {
 				return nil, fmt.Errorf("mapping %s: %q appears twice", part, name)
@@ -229,6 +236,17 @@ func parseMapping(text, order string) (*Mapping, error) {
 	return m, m.check(order)
 }
 
+// Hole stands in a mapping for an answer that the user has yet to give.
+const Hole = "?"
+
+// isHole reports whether an assignment leaves its name or its column open. Among words, a ? is only a word.
+func isHole(name, value string) bool {
+	base, _, _ := strings.Cut(name, ".")
+	_, takesWords := mappingWords[base]
+	takesWords = takesWords || base == "pending"
+	return strings.HasSuffix(base, Hole) || !takesWords && slices.Contains(logtext.SplitEscaped(value, '+'), Hole)
+}
+
 func (m *Mapping) assign(name, value string) error {
 	hint, isHint := strings.CutPrefix(name, "hint.")
 	op, isOp := strings.CutPrefix(name, "op.")
@@ -237,8 +255,9 @@ func (m *Mapping) assign(name, value string) error {
 	isUnit = isUnit && (name == "unit" || slices.Contains(timeColumns, timed))
 	op = opName(logtext.Unescape(op))
 	base, operation, _ := strings.Cut(name, ".")
+	mayRepeat := name == "process" || name == "key" // the order of their columns does not matter
 	switch {
-	case m.choices[name] != "", m.columns[name] != nil || m.words[name] != nil && name != "skip",
+	case m.choices[name] != "", m.columns[name] != nil && !mayRepeat,
 		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "", name == "request" && m.request != nil:
 		return fmt.Errorf("%q appears twice", name)
 	case isUnit:
@@ -271,7 +290,7 @@ func (m *Mapping) assign(name, value string) error {
 		if isHint {
 			m.hints = append(m.hints, hint)
 		}
-		m.columns[name] = joinedColumns(value)
+		m.columns[name] = append(m.columns[name], joinedColumns(value)...)
 	default:
 		if _, known := mappingWords[name]; known {
 			return m.assignWords(name, value)
@@ -315,6 +334,8 @@ func (m *Mapping) check(order string) error {
 	hasOrder := wholeTxns || has("txn") || has("process") || order == "file"
 	m.noClock = m.timestamp != "" || ends == 0 && !has("type") && hasOrder
 	switch {
+	case m.holes != nil:
+		return incomplete("the mapping has the hole " + m.holes[0] + "; replace the ? by your answer")
 	case !m.HasColumns() && (m.ownWords != nil || m.words["skip"] != nil):
 		return incomplete("skip and the words for one operation apply only to a table, whose columns must be mapped")
 	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.layout.optional != "" ||

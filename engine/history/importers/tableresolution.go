@@ -96,19 +96,6 @@ func lastDigitOf(text string, unit int64) int64 {
 	return max(unit, 1)
 }
 
-// Resolution returns the resolution of a column of times, in nanoseconds. A number counts in the unit given.
-func (s *Sample) Resolution(cells []history.Value, unit time.Duration) int64 {
-	var grid timeGrid
-	first := ""
-	for _, v := range cells {
-		if ns, isTime := s.Time(v, unit); isTime && ns != 0 && ns != history.Never {
-			grid.add(ns)
-			first = cmp.Or(first, cell{}.holding(v).text)
-		}
-	}
-	return grid.resolution(lastDigitOf(first, int64(unit)))
-}
-
 // resolution returns the resolution of the table's instants, in nanoseconds.
 func (r *tableReader) resolution() int64 {
 	name := r.timeName()

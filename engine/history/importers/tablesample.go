@@ -1,12 +1,11 @@
 package importers
 
-// This file reads a table without a mapping, so that one can be proposed.
+// This file reads a table without a mapping, so that one can be drafted.
 
 import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -15,22 +14,49 @@ import (
 
 // Sample is the cells of some rows of a table.
 type Sample struct {
-	// Columns has the names of the columns in the order of their first filled cell.
+	// Columns has the names of the columns in the order of their first filled cell. The fields of a small object are
+	// columns too, which follow it under names such as request.key.
 	Columns []string
-	// Rows has the filled cells of the first rows. It also has each later row that fills a new set of columns, or has
-	// a new text in a column with few different texts. So it shows every operation and every status.
-	Rows []map[string]history.Value
-	// Lines has the line of each of those rows, and Total counts all the rows of the table.
-	Lines []int
+	// Rows has the first rows. It also has each later row that fills a new set of columns, or has a new text in a column
+	// with few different texts. So it shows every operation and every status.
+	Rows []SampleRow
+	// Total counts all the rows of the table.
 	Total int
 	// Unnamed has the cells of the first row if the table has no header. The sample then has no rows.
 	Unnamed []string
 }
 
+// SampleRow is a row of a Sample.
+type SampleRow struct {
+	Path  string
+	Line  int
+	cells map[string]history.Value
+}
+
+// Cell returns the value of a column or of a path into one, or Absent.
+func (r SampleRow) Cell(column string) history.Value {
+	parts := strings.Split(column, ".")
+	for n := len(parts); n > 0; n-- {
+		if v, isFilled := r.cells[strings.Join(parts[:n], ".")]; isFilled && n == len(parts) {
+			return v
+		} else if isFilled {
+			return inside(v.Literal(), parts[n:])
+		}
+	}
+	return history.Absent
+}
+
+// Text returns what a mapping calls the value of a column, or "" if it is empty or null.
+func (r SampleRow) Text(column string) string {
+	if v := orNull(r.Cell(column)); v != history.Null {
+		return fName(v)
+	}
+	return ""
+}
+
 // ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,
 // and the layout and unused= of the mapping. With an error, the sample is nil unless the file starts like a table.
 func ReadSample(path string, o Options) (*Sample, error) {
-	const firstRows, mostRows, fewTexts = 1000, 10000, 50
 	src, err := open(path, &o)
 	if err != nil {
 		return nil, err
@@ -54,97 +80,85 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		isTable = isTable || namesOperation || strings.ContainsAny(phrase.FirstLine(src.text), ",\t;|")
 		return nil
 	}
-	sample := &Sample{}
-	// texts has, for each set of filled columns, the texts that each of those columns has shown.
-	texts := map[string][]map[history.Value]bool{}
-	harmless := map[history.Value]bool{}
-	var columns algo.Repeats
-	var names []string
-	var values []history.Value
-	err = src.rows(isHeader, func(row *tableRow) error {
-		sample.Total++
-		names = names[:0]
-		values = values[:0]
-		row.eachCell(func(name string, v history.Value) bool {
-			names = append(names, name)
-			values = append(values, v)
-			return false
-		})
-		shape := strings.Join(names, "\n")
-		for len(texts[shape]) < len(names) {
-			texts[shape] = append(texts[shape], map[history.Value]bool{})
-		}
-		isNew := len(sample.Rows) < firstRows
-		for i, seen := range texts[shape] {
-			if v := values[i]; !seen[v] && (len(seen) < fewTexts || len(seen) < 2*fewTexts && reportsError(v, harmless)) {
-				seen[v] = true
-				isNew = true
-			}
-		}
-		if isNew && len(sample.Rows) < mostRows {
-			cells := map[string]history.Value{}
-			for i, name := range names {
-				cells[name] = values[i]
-				if !columns.Again(name) {
-					sample.Columns = append(sample.Columns, name)
-				}
-			}
-			sample.Rows = append(sample.Rows, cells)
-			sample.Lines = append(sample.Lines, int(row.line))
-		}
-		return nil
-	})
+	s := &sampler{Sample: &Sample{}, path: path, fields: map[string]int{}, texts: map[string][]map[history.Value]bool{}}
+	err = src.rows(isHeader, s.add)
 	if err == errNoHeader {
 		t := src.firstRow(func(cells int) bool { return cells >= minColumns })
 		if t != nil && src.csvRows(t, func(*tableRow) error { return nil }) == nil { // all rows have equally many cells
-			sample.Unnamed = t.names
-			return sample, nil
+			return &Sample{Unnamed: t.names}, nil
 		}
 	}
 	switch {
 	case err == nil:
-		return sample, src.checkUnused(unused, isHeader)
-	case isTable, sample.Total > 0:
-		return sample, err
+		return s.Sample, src.checkUnused(unused, isHeader)
+	case isTable, s.Total > 0:
+		return s.Sample, err
 	}
 	return nil, err
+}
+
+// ManyFields is the most fields of an object that describes a call. If it has more, their names are data, such as keys,
+// and a Sample may lack some.
+const ManyFields = 24
+
+// sampler chooses the rows of a Sample.
+type sampler struct {
+	*Sample
+	path    string
+	columns algo.Repeats
+	fields  map[string]int // by object, how many of its fields are columns
+	// texts has, for each set of filled columns, the texts that each of those columns has shown.
+	texts map[string][]map[history.Value]bool
+	// names and values are the filled cells of the current row.
+	names  []string
+	values []history.Value
+}
+
+func (s *sampler) add(row *tableRow) error {
+	const firstRows, mostRows, fewTexts, mostDots = 1000, 10000, 50, 2
+	s.Total++
+	s.names, s.values = s.names[:0], s.values[:0]
+	row.eachCell(func(name string, v history.Value) bool {
+		s.names = append(s.names, name)
+		s.values = append(s.values, v)
+		members, isObject := v.Members()
+		return isObject && len(members) <= ManyFields && s.fields[name] <= ManyFields && strings.Count(name, ".") < mostDots
+	})
+	shape := strings.Join(s.names, "\n")
+	texts := s.texts[shape]
+	if texts == nil && len(s.texts) < mostRows {
+		texts = algo.Map(s.names, func(string) map[history.Value]bool { return map[history.Value]bool{} })
+		s.texts[shape] = texts
+	}
+	isNew := len(s.Rows) < firstRows
+	for i, seen := range texts {
+		if len(seen) < fewTexts && !seen[s.values[i]] {
+			seen[s.values[i]] = true
+			isNew = true
+		}
+	}
+	isNew = isNew && len(s.Rows) < mostRows
+	for i := 0; (isNew || texts == nil || len(s.Rows) >= mostRows) && i < len(s.names); i++ {
+		if !s.columns.Again(s.names[i]) { // no column may go unseen
+			s.Columns = append(s.Columns, s.names[i])
+			s.fields[s.names[i][:max(0, strings.LastIndex(s.names[i], "."))]]++
+			isNew = true
+		}
+	}
+	if isNew {
+		cells := map[string]history.Value{}
+		for i, name := range s.names {
+			cells[name] = s.values[i]
+		}
+		s.Rows = append(s.Rows, SampleRow{Path: s.path, Line: int(row.line), cells: cells})
+	}
+	return nil
 }
 
 // minColumns is the fewest columns that a text must have to count as a table without a mapping.
 const minColumns = 3
 
 var errNoHeader = errors.New("the file has no header")
-
-// Time returns a cell as a time or a duration in nanoseconds, and whether it is one. A number counts in the unit given.
-// One so great that it stands for "never" gives history.Never.
-func (*Sample) Time(v history.Value, unit time.Duration) (int64, bool) {
-	if n, isInt := v.Int64(); isInt && n >= endless {
-		return history.Never, true
-	} else if isInt {
-		return n * int64(unit), true
-	}
-	c := cell{}.holding(v)
-	if c.text == "" {
-		return 0, false
-	}
-	ns, _, problem := new(tableClock).parse(c, int64(unit))
-	if ns >= endless {
-		ns = history.Never
-	}
-	return ns, problem == ""
-}
-
-// reportsError reports whether a cell looks like an error. A column of values may hold its first one very late, and a
-// proposal that missed it would take it for a success. harmless keeps the texts that are no error, since a guess is slow.
-func reportsError(v history.Value, harmless map[history.Value]bool) bool {
-	text, isText := v.Str()
-	if !isText || harmless[v] {
-		return false
-	}
-	word := history.GuessWord(text)
-	harmless[v] = word != history.WordError && word != history.WordTimeout
-	return !harmless[v]
-}
 
 // eachCell calls visit with each filled cell of a row. If the cell is an object and visit returns true, it goes on
 // with the fields of that object, which are named by their paths.

@@ -39,19 +39,13 @@ type dryRun struct {
 }
 
 // Describe fills in out. The input must have been read with a Parse.Transcript. If it cannot be decoded, out still
-// lists the operations, since they show best what is wrong. For a draft of a mapping, which needs no transcript, only
-// the error counts.
+// lists the operations, since they show best what is wrong.
 func Describe(ctx context.Context, out *report.DryRun, input *interpret.Input, o *settings.Options) (err error) {
 	d := &dryRun{Check: decide.Check{Input: input, Options: o}, out: out}
-	if !o.IsDraft {
-		d.describeFile()
-	}
+	d.describeFile()
 	err = d.decode(ctx)
 	if err == nil && d.out.Level != "" {
 		err = d.describeOracles()
-	}
-	if o.IsDraft {
-		return err
 	}
 	var idle []spec.Remark
 	if d.Subject != nil {

@@ -88,7 +88,6 @@ type Options struct {
 
 	Converting     bool      // the history is to be written, and may later be merged, or checked under other options
 	SeeksViolation bool      // a check follows, which refuses a disputed result unless it finds one
-	IsDraft        bool      // the options come from a proposal, so an error needs no further one, and a dry run no report
 	TriesUnits     bool      // the check itself finds out whether the unit of the times matters
 	Started        time.Time // when the history had been read
 }

@@ -17,8 +17,8 @@ var mayReadClockError = regexp.MustCompile(`^(` + strings.Join([]string{
 	`engine/verify/`, `engine/brute/`, `internal/leveldef/`, `internal/testkit/`,
 	// These pass the setting on, or print it.
 	`options\.go`, `cmd/verify\.go`, `consistency/report/\w+\.go`,
-	`internal/pipeline/(settings/(options|table|reading)|interpret/rules|read/\w+|propose_command|watches)\.go`,
-	`internal/pipeline/(proof|internal/merge|internal/propose)/`,
+	`internal/pipeline/(settings/(options|table|reading)|interpret/rules|read/\w+|draft_command|watches)\.go`,
+	`internal/pipeline/(proof|internal/merge)/`,
 }, "|") + `)`)
 
 // lintClockError finds code that reads a field ClockError, where it should ask history.Clock. Any code may set the

@@ -18,17 +18,11 @@
   test: TestScripts/streams
   package: cmd
 
-- rule: No command is proposed if two readings give different verdicts.
-  file: propose_flags.go
-  old: 'case fails != chosenFails:'
-  new: 'case fails != chosenFails && false:'
-  test: TestNoProposalLeavesOutWhatItCannotCheck
-
-- rule: No command is proposed that passes by leaving something unchecked.
-  file: propose_flags.go
-  old: '!fails && draft.MayHide != nil'
-  new: 'false && draft.MayHide != nil'
-  test: TestNoProposalLeavesOutWhatItCannotCheck
+- rule: A draft leaves no column out unasked.
+  file: internal/draft/draft.go
+  old: 'd.askAboutColumns(open)'
+  new: '_ = open'
+  test: TestUneditedDraftsGiveNoWrongVerdict
 
 - rule: A history is not converted while a warning about its table is open.
   file: read_file.go

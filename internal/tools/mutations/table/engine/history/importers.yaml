@@ -98,9 +98,9 @@
 - rule: JSON with other fields than Jepsen's does not get its defaults.
   file: detect.go
   old: 'return isTyped && (!hasOthers || hasProcess && hasOperation)'
-  new: 'return isTyped || !hasOthers || hasProcess && hasOperation'
-  test: TestTrueAnswersLeadToTheRightVerdict
-  package: internal/pipeline/internal/propose
+  new: 'return isTyped || (!hasOthers || hasProcess && hasOperation)'
+  test: TestUneditedDraftsGiveNoWrongVerdict
+  package: internal/pipeline
 
 - rule: "Reading: shortcuts: a field appears once."
   file: ednplain_event.go
@@ -217,8 +217,8 @@
   file: tableconditions.go
   old: 'history.Int(old+amount)'
   new: 'history.Int(old)'
-  test: TestTrueAnswersLeadToTheRightVerdict
-  package: internal/pipeline/internal/propose
+  test: TestMappingsGiveTheRightVerdict
+  package: internal/pipeline
 
 - rule: "If-None-Match: * makes a put conditional."
   file: tableconditions.go
@@ -231,14 +231,14 @@
   file: tableconditions.go
   old: 'return values[0], nil'
   new: 'return condition.v, nil'
-  test: TestProposedFlagsGiveTheRightVerdict
+  test: TestMappingsGiveTheRightVerdict
   package: internal/pipeline
 
 - rule: A value that was written under two versions cannot stand for either.
   file: tablehashes.go
   old: 'len(s.versions) == 1 && ('
   new: 'true || ('
-  test: TestNoProposalLeavesOutWhatItCannotCheck
+  test: TestAValueUnderTwoVersionsIsRefused
   package: internal/pipeline
 
 - rule: A write that does not show its version may have given the value a new one.

@@ -1,6 +1,6 @@
 package pipeline
 
-// This file finds the command to which a proposal adds its flags.
+// This file finds the command to which a draft adds its mapping.
 
 import (
 	"context"

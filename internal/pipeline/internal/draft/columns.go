@@ -1,0 +1,251 @@
+package draft
+
+// This file gives a role to each column whose name says it, and asks about the others.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
+)
+
+// roles has the names that give a column its role, in the order of a draft. The role "value" stands for the input and
+// the output. docs/reference/log-formats.md publishes this list.
+var roles = []struct{ role, names string }{
+	{"process", "process client client_id thread session worker"},
+	{"node", "node"},
+	{"txn", "txn"},
+	{"f", "f op operation method cmd command"},
+	{"key", "key"},
+	{"in", "in input arg argument"},
+	{"out", "out output result reply answer response"},
+	{"value", "value val"},
+	{"invoke", "invoke start begin call"},
+	{"return", "return end"},
+	{"outcome", "outcome status"},
+	{"error", "error"},
+}
+
+// fieldOf returns the last part of the path of a column.
+func fieldOf(column string) string { return column[strings.LastIndex(column, ".")+1:] }
+
+// cutUnit splits a name such as start_ms. Without such a suffix, unit is "".
+func cutUnit(column string) (name, unit string) {
+	name = strings.ToLower(fieldOf(column))
+	for _, unit := range []string{"ns", "us", "ms", "s"} {
+		if rest, hasUnit := strings.CutSuffix(name, "_"+unit); hasUnit {
+			return rest, unit
+		}
+	}
+	return name, ""
+}
+
+// roleOf returns the role that the name of a column says, or "".
+func roleOf(column string) string {
+	name, unit := cutUnit(column)
+	isName := func(known string) bool { return opname.Squeeze(known) == opname.Squeeze(name) }
+	for _, r := range roles {
+		if slices.ContainsFunc(strings.Fields(r.names), isName) && (unit == "" || r.role == "invoke" || r.role == "return") {
+			return r.role
+		}
+	}
+	return ""
+}
+
+// isInside reports whether one column is a path into another.
+func isInside(column, outer string) bool { return strings.HasPrefix(column, outer+".") }
+
+// standsForItself reports whether a column is taken as a whole. Otherwise it is an object, whose fields stand for it.
+// A value is always whole, but an input, for one, may hold the operation and its key too.
+func (d *Draft) standsForItself(column string) bool {
+	fields := algo.Filter(d.sample.Columns, func(field string) bool { return isInside(field, column) })
+	describesCall := func(field string) bool { return slices.Contains([]string{"f", "key", "value"}, roleOf(field)) }
+	role := roleOf(column)
+	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
+		role != "" && !slices.ContainsFunc(fields, describesCall)
+}
+
+// unnamedColumns returns the columns that the user has not named.
+func (d *Draft) unnamedColumns() (columns []string) {
+	named := d.mapping.NamedColumns()
+	var whole []string
+	for _, column := range d.sample.Columns {
+		contains := func(outer string) bool { return isInside(column, outer) }
+		isEntered := slices.ContainsFunc(named, func(path string) bool { return isInside(path, column) })
+		isScalar := func(r importers.SampleRow) bool { return r.Cell(column).Kind() != history.KindObject }
+		switch {
+		case slices.Contains(named, column), slices.ContainsFunc(named, contains), isEntered:
+		case slices.ContainsFunc(whole, contains):
+		case d.standsForItself(column):
+			whole = append(whole, column)
+			columns = append(columns, column)
+		case slices.ContainsFunc(d.rowsThatFill(column), isScalar):
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
+
+func (d *Draft) rowsThatFill(column string) []importers.SampleRow {
+	return algo.Filter(d.sample.Rows, func(r importers.SampleRow) bool { return r.Text(column) != "" })
+}
+
+// isOpen reports whether no column has a role yet, and one may still get it.
+func (d *Draft) isOpen(role string) bool {
+	has := d.mapping.Has
+	hasTwoTimes := algo.Count([]string{"invoke", "return", "took"}, has) == 2
+	switch role {
+	case "f", "key", "in":
+		return !has(role) && !has("statement")
+	case "invoke", "return", "took":
+		return !has(role) && !hasTwoTimes && (!has("type") || has("pair"))
+	case "type", "time":
+		return !has(role) && !hasTwoTimes
+	}
+	return !has(role)
+}
+
+// assignColumns gives a role to each column whose name says it, unless another column has such a name too. It returns
+// the columns that are left.
+func (d *Draft) assignColumns() (left []string) {
+	left = d.unnamedColumns()
+	take := func(name, column string) {
+		d.assign(name, column)
+		left = slices.DeleteFunc(left, func(other string) bool { return other == column })
+	}
+	for _, r := range roles {
+		named := algo.Filter(left, func(column string) bool { return roleOf(column) == r.role })
+		uses := []string{r.role}
+		if r.role == "value" {
+			uses = []string{"in", "out"}
+		}
+		for _, role := range algo.Filter(uses, d.isOpen) {
+			if len(named) == 1 {
+				take(role, named[0])
+			}
+		}
+	}
+	for _, hint := range d.given.Hints {
+		named := algo.Filter(left, func(column string) bool { return fieldOf(column) == hint })
+		if len(named) == 1 && d.isOpen("hint."+hint) {
+			take("hint."+hint, named[0])
+		}
+	}
+	if hints := d.given.Hints; hints != nil && algo.All(hints, func(hint string) bool { return d.isOpen("hint." + hint) }) {
+		d.ask(question{hole: "hint." + hints[0] + "=" + importers.Hole, about: "the column with that hint, which the oracle reads"})
+	}
+	d.assignUnits()
+	return left
+}
+
+// assignUnits gives the times the units that end their names. It asks for the unit of any other fractions.
+func (d *Draft) assignUnits() {
+	var units, assignments []string
+	for _, role := range []string{"invoke", "return", "took", "time"} {
+		columns := d.mapping.Columns(role, "")
+		if len(columns) != 1 || d.mapping.Has("unit") || d.mapping.Has("unit."+role) {
+			continue
+		}
+		if _, unit := cutUnit(columns[0]); unit != "" {
+			units = append(units, unit)
+			assignments = append(assignments, "unit."+role+"="+unit)
+		} else if rows := d.rowsThatFill(columns[0]); len(rows) > 0 && isFraction(rows[0].Text(columns[0])) {
+			d.ask(question{hole: "unit=" + importers.Hole, answers: []string{"s", "ms", "us", "ns"}, standIn: "unit=s",
+				about: "the unit of times such as " + d.cite(rows[0], columns[0])})
+		}
+	}
+	if len(units) == 2 && units[0] == units[1] {
+		assignments = []string{"unit=" + units[0]}
+	}
+	d.settle(assignments...)
+}
+
+func isFraction(text string) bool {
+	whole, fraction, hasPoint := strings.Cut(text, ".")
+	return hasPoint && strings.Trim(whole+fraction, "0123456789") == ""
+}
+
+// askAboutColumns asks for the role of each of the columns that some operation fills.
+func (d *Draft) askAboutColumns(columns []string) {
+	const fewTexts = 6
+	isOperation := func(r importers.SampleRow) bool { return !d.lacksOperation(r) }
+	allOperations := distinct(algo.Filter(d.sample.Rows, isOperation), d.operationOf)
+	for _, column := range columns {
+		rows := algo.Filter(d.rowsThatFill(column), isOperation)
+		if len(rows) == 0 {
+			continue
+		}
+		about := "a column, as in " + d.cite(rows[0], column)
+		texts := distinct(rows, func(r importers.SampleRow) string { return r.Text(column) })
+		if len(texts) > 1 && len(texts) <= fewTexts && len(texts) < len(rows) {
+			texts = algo.Map(texts, func(text string) string { return cell(column, text) })
+			about = fmt.Sprintf("a column with %s, from %s on", phrase.And(texts), d.place(rows[0]))
+		}
+		operations := algo.Filter(distinct(rows, d.operationOf), func(f string) bool { return f != "" })
+		if len(operations) > 0 && len(operations) < len(allOperations) && len(operations) <= fewTexts {
+			about += ", only for " + phrase.And(algo.Map(operations, example))
+		} else {
+			operations = nil
+		}
+		answers := d.rolesFor(column, rows[0].Cell(column), operations)
+		if _, unit := cutUnit(column); unit != "" && !d.mapping.Has("unit") && slices.Contains(answers, "took") {
+			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%s)", unit)
+		}
+		d.ask(question{hole: importers.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
+	}
+}
+
+// rolesFor lists the roles that a column with such a value may have. operations has those whose rows fill it, or is nil
+// if that is all of them.
+func (d *Draft) rolesFor(column string, value history.Value, operations []string) (answers []string) {
+	text := strings.Trim(value.Text(), `"`)
+	isNumeric := text != "" && text[0] >= '0' && text[0] <= '9'
+	mayFit := []string{"process", "node", "f", "in", "out", "outcome"}
+	switch {
+	case value.Kind() == history.KindBool:
+		mayFit = []string{"found", "in", "out", "outcome"}
+	case isNumeric:
+		mayFit = append(mayFit, "invoke", "return", "took", "time")
+	case strings.Contains(text, " "):
+		mayFit = append(mayFit, "statement", "error")
+	default:
+		mayFit = append(mayFit, "type")
+	}
+	answers = algo.Filter(mayFit, func(role string) bool { return d.isOpen(role) && (role != "statement" || d.isOpen("f")) })
+	if value.Kind() != history.KindBool {
+		answers = append(answers, "key") // it may be a further part of one
+	}
+	for _, f := range operations {
+		answers = append(answers, "in."+logtext.Escape(f), "out."+logtext.Escape(f))
+	}
+	if operations == nil {
+		answers = append(answers, "in.x", "out.x")
+	}
+	if operations != nil && d.isOpen("if") {
+		answers = append(answers, "if")
+	}
+	if operations == nil && value.Kind() != history.KindBool && d.isOpen("request") {
+		answers = append(answers, "request")
+	}
+	if isNumeric {
+		answers = append(answers, "hint."+logtext.Escape(fieldOf(column)))
+	}
+	return append(answers, "unused")
+}
+
+// distinct returns the different texts of some rows, in their order.
+func distinct(rows []importers.SampleRow, textOf func(importers.SampleRow) string) (texts []string) {
+	var seen algo.Repeats
+	for _, r := range rows {
+		if text := textOf(r); !seen.Again(text) {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}

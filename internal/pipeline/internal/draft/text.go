@@ -1,0 +1,136 @@
+package draft
+
+// This file puts a draft into words.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"pinyon/engine/history/importers"
+	"pinyon/internal/commandline"
+	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
+)
+
+// meanings explains the answers, in the order in which they are listed. A name that ends in a dot stands for all that
+// start with it.
+var meanings = []struct{ answer, meaning string }{
+	{"process", "the client; to join several columns, answer it for each"},
+	{"node", "the server that got the call"},
+	{"f", "the name of the operation"},
+	{"statement", "a whole statement or command, such as SET k v"},
+	{"key", "the object, or a further part of its name"},
+	{"in", "what the call was given"},
+	{"out", "what it returned"},
+	{"in.", "what the operation x was given; join columns as in in.cas=old+new"},
+	{"out.", "what the operation x returned"},
+	{"found", "false if a read found nothing"},
+	{"if", "the value that a compare-and-set expects"},
+	{"invoke", "when the call began; add a unit, as in unit=ms"},
+	{"return", "when it returned"},
+	{"took", "how long it took"},
+	{"type", "whether the row is a call or a return"},
+	{"time", "the time of such a row"},
+	{"outcome", "the status; add its words, as in ok=DONE,fail=DENIED,info=LOST"},
+	{"error", "the message of an error"},
+	{"request", "the id by which the store recognizes a retry"},
+	{"hint.", "a number from the store, for --oracle"},
+	{"unused", "it does not bear on any result"},
+	{"start", "the row is a call"},
+	{"end", "the row is a return, and does not say with which outcome"},
+	{"ok", "the store answered, and the result is in the row"},
+	{"refused", "the store answered no, as to a compare-and-set"},
+	{"missing", "the store answered that the key is absent"},
+	{"fail", "the call certainly had no effect"},
+	{"info", "it may have taken effect; answer this if you are unsure"},
+}
+
+// Text returns the user's command with the draft as its mapping, and then the questions. The other arguments come from
+// reading the table with Trial: the model that was inferred, or "", and what was refused, or nil.
+func (d *Draft) Text(given commandline.Line, model string, refusal error) string {
+	lines := []string{"", "  " + given.Without("map").With("map", d.Map()).String(), ""}
+	if d.questions == nil {
+		lines = append(lines, "It rests only on the names in the table, so confirm it with --dry-run.")
+	} else {
+		lines = append(lines, "Replace each ? by your answer, and run that command:")
+		lines = slices.Concat(lines, d.questionLines(), d.legend())
+	}
+	switch {
+	case refusal != nil:
+		lines = append(lines, "Unless you mend this too, the command will stop with: "+phrase.FirstLine(refusal.Error()))
+	case model != "" && d.given.Model == nil:
+		lines = append(lines, "Without --model, Pinyon will take the model "+model+".")
+	}
+	return phrase.Join(lines, "\n", phrase.Printable)
+}
+
+func (d *Draft) questionLines() (lines []string) {
+	const mostWidth = 24
+	width := 0
+	for _, q := range d.questions {
+		width = max(width, min(utf8.RuneCountInString(q.hole), mostWidth))
+	}
+	for _, q := range d.questions {
+		lines = append(lines, fmt.Sprintf("  %-*s  %s", width, q.hole, phrase.JoinNonEmpty(": ", q.about, oneOf(q.answers))))
+	}
+	return lines
+}
+
+// oneOf lists answers, as in "a, b or c".
+func oneOf(answers []string) string {
+	last := max(0, len(answers)-1)
+	return phrase.JoinNonEmpty(" or ", strings.Join(answers[:last], ", "), strings.Join(answers[last:], ""))
+}
+
+// legend explains the answers that may replace the ? at the start of a hole.
+func (d *Draft) legend() (lines []string) {
+	for _, m := range meanings {
+		isMeant := func(answer string) bool {
+			return answer == m.answer || strings.HasSuffix(m.answer, ".") && strings.HasPrefix(answer, m.answer)
+		}
+		for _, q := range d.questions {
+			if at := slices.IndexFunc(q.answers, isMeant); at >= 0 && strings.HasPrefix(q.hole, importers.Hole) {
+				line := fmt.Sprintf("  %-9s  %s", strings.Replace(m.answer, ".", ".x", 1), m.meaning)
+				if m.answer == "hint." {
+					line += ", as in " + strings.Replace(q.hole, importers.Hole, q.answers[at], 1)
+				}
+				lines = append(lines, line)
+				break
+			}
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return slices.Insert(lines, 0, "The answers mean:")
+}
+
+// example returns a text of the table as a question quotes it.
+func example(text string) string {
+	const most = 60
+	runes := []rune(redact.Recorded(text)) // before it is cut, which could split a URL
+	if len(runes) > most {
+		return string(runes[:most]) + "..."
+	}
+	return string(runes)
+}
+
+// place says where a row is.
+func (d *Draft) place(r importers.SampleRow) string {
+	if d.isJoined {
+		return fmt.Sprintf("line %d of %s", r.Line, r.Path)
+	}
+	return fmt.Sprintf("line %d", r.Line)
+}
+
+// cite quotes a cell, with its place.
+func (d *Draft) cite(r importers.SampleRow, column string) string {
+	return cell(column, r.Text(column)) + " on " + d.place(r)
+}
+
+// cell is example for a text in a column, whose name may show that it is a secret.
+func cell(column, text string) string {
+	return example(strings.TrimPrefix(redact.Recorded(column+"="+text), column+"="))
+}
