@@ -75,6 +75,17 @@ func TestReplayBlamesThePlantedCall(t *testing.T) {
 	}
 }
 
+// Under this oracle, a write occupies its position only if it changes the state, as all of these do.
+func TestPendingWriteWithoutRoomDoesNotHideALoss(t *testing.T) {
+	ops := []string{"0 add 7 revision~2", "2 add -7 info"}
+	for i := 1; i <= 40; i++ {
+		ops = append(ops, fmt.Sprintf("0 add 100 revision~%d; 1 read =%d revision~%[1]d", i+2, 100*i))
+	}
+	if r, a := plant(t, "counter linearizable etcd: "+strings.Join(ops, "; ")); a.Name != anomaly.LostWrite {
+		t.Error(r)
+	}
+}
+
 // No single change explains a bug that strikes again, so the search for such bugs takes over.
 func TestRepeatedFaultIsExplainedAlongHints(t *testing.T) {
 	var ops []string

@@ -50,7 +50,7 @@ func TestCases(t *testing.T) {
 		{oneLog, "monotonic-reads", "kv", goesBack, "at index 3, which its client had already seen"},
 		{idleLog, "monotonic-reads", customModel, goesBack, "(applied 3), and then"},
 		{oneLog, "session", "kv", goesBackUnharmed, ""},
-		{timestamps, "linearizable", "kv", splitsPosition, "both have commit_ts 10"},
+		{timestamps, "linearizable", "kv", splitsPosition, "two reads at commit_ts 10 returned different values"},
 		{timestamps, "max-staleness:3", customModel, splitsPosition, "(commit_ts 10) did not see the same state"},
 		{timestamps, "snapshot-isolation", transactions, splitsPosition, "(commit_ts 10) did not see the same state"},
 		{timestamps, "snapshot-isolation", transactions, missesCommit, "commit_ts 10 < 12"},

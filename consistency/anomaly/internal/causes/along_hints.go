@@ -16,6 +16,7 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/walk"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
@@ -93,14 +94,15 @@ func (d *diagnosis) neverWritten() *story.Story {
 	return s
 }
 
-// AddRoomInLog says why no timed-out write explains the culprit of s, if the walk along the log has put that into words.
+// AddRoomInLog says why no timed-out write explains the culprit of s, if the engine has put that into words. A story
+// with facts does not come from the engine's proof, and so lacks them.
 func AddRoomInLog(s *story.Story) {
 	proof := s.Explorer.Proof
 	switch {
-	case s.Explorer.Part.Engine != engine.WalkEngine:
-	case proof.Finding != nil && s.Facts != nil: // any other story is that of the finding
+	case s.Facts != nil && proof.Finding != nil:
 		s.Context = append(s.Context, wording.Sentence(proof.Finding.Text))
-	case proof.Words != "" && proof.Ops[0] == s.Culprit:
+	case s.Facts != nil && proof.Kind == spec.ProofHints,
+		s.Explorer.Part.Engine == engine.WalkEngine && proof.Words != "" && proof.Ops[0] == s.Culprit:
 		s.Context = append(s.Context, wording.Sentence(proof.Words))
 	}
 }

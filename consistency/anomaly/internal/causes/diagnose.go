@@ -334,7 +334,7 @@ func (d *diagnosis) story() *story.Story {
 		blamed = append(blamed, rival)
 	}
 	var others []string
-	if leader(causes) == nil && !d.isUnderBound() {
+	if leader(causes) == nil && !d.isUnderBound() && !d.FollowsHints {
 		others = d.otherStates(focus)
 	} else {
 		focus.notes = focus.notes[:1]
@@ -352,7 +352,7 @@ func (d *diagnosis) story() *story.Story {
 	d.sayRace(s, rival, causes.Fits)
 	d.conclude(s, causes, doubt)
 	// Without keys, nothing tells which failed calls bear on the culprit. So they are cited only for want of a name.
-	if doubt == "" && s.Name == taxonomy.Impossible {
+	if doubt == "" && s.Name == taxonomy.Impossible && d.singleChanges.Fits == nil {
 		s.Advice = append(s.Advice, d.sayFailedWrites(d.failedWrites(), causes.Fits))
 	}
 	// After many right results, a wrong initial value is no likely cause.

@@ -134,10 +134,15 @@ func New(p Problem) *Diagnosis {
 	d.branching = spec.CapabilitiesOf(p.Machine).Nondeterministic
 	if p.FollowsHints {
 		d.Rules = withBindingGaps(p.Rules)
+		// The engine may have placed pending writes without regard to the gaps.
+		if first := slices.IndexFunc(p.Start, func(x int32) bool { return v.Info[x] }); first >= 0 {
+			d.Start = p.Start[:first]
+		}
 		var isAcyclic bool
 		if d.linear, isAcyclic = graph.Linear(); !isAcyclic {
 			return nil
 		}
+		d.sortLinearByHints()
 	}
 	d.log = walk.LogOf(d.Rules)
 	d.edits = map[edit][]outcome{}
@@ -159,9 +164,11 @@ func New(p Problem) *Diagnosis {
 		return nil
 	}
 	d.Work += p.WorkPerStep * d.stepWork * int64(len(d.Steps))
-	work := d.Work
-	d.lengthen()
-	d.Work = min(d.Work, work)
+	if work := d.Work; !p.FollowsHints {
+		d.lengthen()
+		d.Work = min(d.Work, work)
+	}
+	d.findRefused()
 	return d
 }
 
@@ -231,7 +238,11 @@ func (d *Diagnosis) lengthen() {
 	}
 	d.IsExhaustive = s.isOver() && s.best.results < d.completed
 	d.setLongest(s.best)
-	d.Refused = d.ready(s.best)
+}
+
+// findRefused sets Refused for the longest order.
+func (d *Diagnosis) findRefused() {
+	d.Refused = d.ready(d.longest)
 	if d.Keys != nil { // the keys of a part need not fit those outside it, so a failure casts no doubt on the dead end
 		d.Failure = nil
 	}

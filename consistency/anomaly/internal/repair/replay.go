@@ -75,6 +75,18 @@ func withBindingGaps(rules *order.Rules) *order.Rules {
 	return &bound
 }
 
+// sortLinearByHints puts each write before the reads of its position, if hard order allows that. It need not demand it,
+// since a write that changes nothing may keep the position of an earlier one.
+func (d *Diagnosis) sortLinearByHints() {
+	if hints := walk.SortingClock(d.Rules); hints != nil {
+		sorted := slices.Clone(d.linear)
+		order.SortBy(sorted, hints.In)
+		if witness.Obeys(budget.Budget{}, d.view, d.Rules.Hard, sorted) == nil {
+			d.linear = sorted
+		}
+	}
+}
+
 // stretch is a part of the history that follows the first steps of the longest order. It is a Machine for its own
 // operations, with a change.
 type stretch struct {
@@ -113,24 +125,27 @@ func (s *stretch) Step(int32, int32) (int32, bool) {
 	panic("a nondeterministic machine has no single step")
 }
 
-// replay returns the longest order that it finds with a change, and whether that has all results of the stretch.
-func (s *stretch) replay(c change, patience int64) (ops []int32, reachesEnd bool) {
+// replay returns the longest order that it finds with a change, and the verdict on the stretch.
+func (s *stretch) replay(c change, patience int64) ([]int32, spec.Kind) {
 	s.change = c
-	w := walk.New(walk.Problem{Rules: s.rules, Machine: spec.Deterministic(s), Linear: s.linear, EagerReads: true})
+	w := walk.New(walk.Problem{
+		Rules: s.rules, Machine: spec.Deterministic(s), Linear: s.linear, EagerReads: true, ShowsChanges: true,
+	})
 	result := walk.Result{Kind: spec.Unknown}
 	for reached := -1; result.Kind == spec.Unknown && len(result.Order) > reached; {
 		reached = len(result.Order)
 		// Each turn returns the whole order, so the turns grow with it.
 		result = w.Run(s.d.Share(result.States + patience + int64(reached/64)))
 	}
-	return algo.Map(result.Order, func(op int32) int32 { return s.ops[op] }), result.Kind == spec.Consistent
+	return algo.Map(result.Order, func(op int32) int32 { return s.ops[op] }), result.Kind
 }
 
 // replayToDeadEnd replaces the longest order by that of a replay. It returns false if it is stopped.
 func (d *Diagnosis) replayToDeadEnd() bool {
 	work := d.Work
 	s := d.newStretch(d.view.N)
-	ops, _ := s.replay(noChange, longPatience)
+	ops, verdict := s.replay(noChange, longPatience)
+	d.IsExhaustive = verdict == spec.Violation
 	d.Work = work // the patience has limited this work
 	d.Start = slices.Concat(s.before, ops)
 	return d.followStart()
@@ -144,23 +159,22 @@ func (d *Diagnosis) SingleChanges() Causes {
 	if len(stretches[0].before)+len(stretches[0].ops) < d.view.N {
 		stretches = append(stretches, d.newStretch(d.view.N))
 	}
-	var likely, unlikely []suspect
-	for _, s := range d.suspects() {
+	// A change that fails may use up much of the work, so the most promising come first.
+	suspects := d.suspects()
+	d.measureReach(suspects)
+	algo.SortStableFunc(suspects, func(a, b suspect) int { return b.reach - a.reach })
+	for _, s := range suspects {
 		causes.Tried = algo.AppendNew(causes.Tried, Hypothesis{Kind: s.kind})
-		if d.getsPastDeadEnd(s) {
-			likely = append(likely, s)
-		} else if len(d.pending) > 0 || d.branching != nil { // another order, or another outcome, may still suit it
-			unlikely = append(unlikely, s)
-		}
 	}
-	for i, s := range slices.Concat(likely, unlikely) {
-		if d.isSpent() || len(causes.Fits) == enoughChanges {
-			causes.IsSettled = i >= len(likely)
-			break
-		}
+	hasOtherOrders := len(d.pending) > 0 || d.branching != nil
+	for _, s := range suspects {
 		patience := int64(longPatience)
-		if i >= len(likely) {
+		if s.reach == 0 {
 			patience = shortPatience
+		}
+		if d.isSpent() || len(causes.Fits) == enoughChanges || s.reach == 0 && !hasOtherOrders {
+			causes.IsSettled = s.reach == 0
+			break
 		}
 		if slices.ContainsFunc(causes.Fits, s.isToldBy) {
 			continue
@@ -177,8 +191,8 @@ func (d *Diagnosis) SingleChanges() Causes {
 func (d *Diagnosis) orderWith(c change, stretches []*stretch, patience int64) (ops []int32) {
 	work := d.Work
 	for _, s := range stretches {
-		replayed, reachesEnd := s.replay(c, patience)
-		if !reachesEnd {
+		replayed, verdict := s.replay(c, patience)
+		if verdict != spec.Consistent {
 			return nil
 		}
 		ops = slices.Concat(s.before, replayed)

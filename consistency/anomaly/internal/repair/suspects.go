@@ -17,12 +17,18 @@ type suspect struct {
 	op int32
 	// after is the last node of the longest order that the change leaves as it is.
 	after *node
+	// reach counts the next few results after the dead end that fit with the change, if no pending write is moved.
+	reach int
+}
+
+func newSuspect(c change, op int32, after *node) suspect {
+	return suspect{change: c, op: op, after: after}
 }
 
 // suspects returns the changes that may explain the dead end, the nearest first.
 func (d *Diagnosis) suspects() []suspect {
 	culprit := d.Refused[0]
-	list := []suspect{{change{kind: WrongResult, at: culprit}, culprit, d.longest}}
+	list := []suspect{newSuspect(change{kind: WrongResult, at: culprit}, culprit, d.longest)}
 	hints := walk.SortingClock(d.Rules)
 	var extras []suspect
 	if d.hasFreePosition(hints, d.longest, culprit) {
@@ -36,8 +42,8 @@ func (d *Diagnosis) suspects() []suspect {
 		}
 		if n.changes() {
 			writes++
-			list = append(list, suspect{change{kind: Lost, at: x}, x, n.parent},
-				suspect{change{kind: Twice, at: x, extra: d.Unanswered(x), isAfter: true}, x, n.parent})
+			list = append(list, newSuspect(change{kind: Lost, at: x}, x, n.parent),
+				newSuspect(change{kind: Twice, at: x, extra: d.Unanswered(x), isAfter: true}, x, n.parent))
 		}
 		if len(extras) < suspectWrites && d.hasFreePosition(hints, n.parent, x) {
 			extras = append(extras, d.extraWrites(n.parent, x)...)
@@ -61,12 +67,12 @@ func (d *Diagnosis) hasFreePosition(hints *order.Clock, n *node, x int32) bool {
 func (d *Diagnosis) extraWrites(n *node, x int32) (list []suspect) {
 	ready := d.ready(n)
 	for _, c := range d.chancesOfFailedCalls(n) {
-		list = append(list, suspect{change{kind: Failed, at: x, extra: d.firstFailed() + c.op}, c.op, n})
+		list = append(list, newSuspect(change{kind: Failed, at: x, extra: d.firstFailed() + c.op}, c.op, n))
 	}
 	for _, c := range (&search{d: d}).chancesOfRepeats(n, ready) {
 		// The hint of a repeated call is that of its last attempt.
 		if d.view.Info[c.op] || !d.frontier.Placed[c.op] {
-			list = append(list, suspect{change{kind: Twice, at: x, extra: d.Unanswered(c.op)}, c.op, n})
+			list = append(list, newSuspect(change{kind: Twice, at: x, extra: d.Unanswered(c.op)}, c.op, n))
 		}
 	}
 	return list
@@ -75,10 +81,20 @@ func (d *Diagnosis) extraWrites(n *node, x int32) (list []suspect) {
 // isToldBy reports whether f blames the same call for the same fault.
 func (s suspect) isToldBy(f Fit) bool { return f.Kind == s.kind && f.Cases[0].Op == s.op }
 
-// getsPastDeadEnd reports whether the longest order can go on with its first refused operation, after the change.
-func (d *Diagnosis) getsPastDeadEnd(s suspect) bool {
-	rest := append(algo.Map(d.Steps[s.after.length:], func(step Step) int32 { return step.Op }), d.Refused[0])
-	return len(d.follow(s.change, s.after.state, rest)) == len(rest)
+// measureReach sets the reach of each suspect.
+func (d *Diagnosis) measureReach(suspects []suspect) {
+	d.moveTo(d.longest)
+	culprit := d.Refused[0]
+	later := []int32{culprit}
+	for i := 0; i < len(d.linear) && len(later) < nearSteps; i++ {
+		if x := d.linear[i]; x != culprit && !d.frontier.Placed[x] {
+			later = append(later, x)
+		}
+	}
+	for i, s := range suspects {
+		before := algo.Map(d.Steps[s.after.length:], func(step Step) int32 { return step.Op })
+		suspects[i].reach = max(0, len(d.follow(s.change, s.after.state, slices.Concat(before, later)))-len(before))
+	}
 }
 
 // follow returns the steps of ops from a state, with a change, as far as they are legal. Of several outcomes of a step,
@@ -108,7 +124,11 @@ func (d *Diagnosis) fitOf(s suspect, ops []int32) Fit {
 	}
 	if s.kind == WrongResult {
 		if steps := d.follow(s.change, d.root.state, ops[:min(len(ops), at+3*nearSteps)]); len(steps) > at {
-			fit.ConfirmedBy = d.confirmation(steps[at], steps[at+1:])
+			// Each other single change was tried too, so any later read that fits counts.
+			isRead := func(later Step) bool { return !later.Changes() && !d.view.Info[later.Op] }
+			if next := slices.IndexFunc(steps[at+1:], isRead); next >= 0 {
+				fit.ConfirmedBy = steps[at+1+next].Op
+			}
 			fit.IsRightLater = slices.ContainsFunc(steps[at:], func(later Step) bool { return d.fitsUnchanged(later.After, s.op) })
 		}
 		if stale, isStale := d.AsStaleResult(); isStale {
