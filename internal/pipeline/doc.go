@@ -14,8 +14,8 @@
 //  5. Package explain adds notices, warnings and measurements.
 //
 // A pass that misses a requirement then becomes vacuous (package require). [DryRun] stops within the third stage.
-// This package itself has only the entry points, and the work that needs whole checks of other files or flags: a
-// proposed mapping, a counterexample, and etcd's watches.
+// This package itself has only the entry points, and the work that needs whole checks of other files or flags: the
+// draft of a mapping, a counterexample, and etcd's watches.
 //
 // # What is interpreted
 //
@@ -46,9 +46,8 @@
 // even with --quiet. So does a pass for which decoding or --answer discarded part of a result (interpret/losses.go, and
 // guesses_unchecked.go in package decode).
 //
-// A proposed mapping is never applied. Package propose makes a draft for each reading of a table, and Pinyon asks
-// wherever their verdicts differ. Advice names the strict reading first, and says what a
-// lenient flag would stop checking.
+// The draft of a mapping is never applied. Advice names the strict reading first, and says what a lenient flag would
+// stop checking.
 package pipeline
 
 // The code calls the result of --level all the ladder, and that of --anomalies the census. An endless run is a run of

@@ -50,6 +50,9 @@ func withDraft(ctx context.Context, path string, o Options, cause error) error {
 	// fit, the format may have been mistaken, unless the file has Pinyon's header.
 	case err != nil, !d.StartsAt(malformed.Path, malformed.Line), d.Has("pinyon"):
 		return cause
+	case !d.HasOperation():
+		reworded.Msg += ". The format was detected from the first rows. If the file is a table of your own, " +
+			"add --format table, and Pinyon will draft a mapping."
 	default:
 		reworded.Msg += "\nThe file can also be read as a table. " + sayDraft(ctx, path, o, d)
 	}

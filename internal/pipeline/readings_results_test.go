@@ -293,13 +293,12 @@ func TestGetOrPutOfACacheWithoutItsResult(t *testing.T) {
 func TestAdviceNeverRepeatsTheCommandThatFailed(t *testing.T) {
 	path := savedAs(t, "counts.csv", "client,op,key,start,end,result\n0,get,k,1,2,-1\n1,incr,k,3,4,1\n")
 	_, err := checkFileAllowing(t.Context(), path, pinyon.Options{})
-	proposal := regexp.MustCompile(`--model (\S+) --map (\S+)`).FindStringSubmatch(fmt.Sprint(err))
-	if proposal == nil {
-		t.Fatalf("want a proposal, got %v", err)
+	drafted := regexp.MustCompile(`--map '(\S+),in.incr=\?'`).FindStringSubmatch(fmt.Sprint(err))
+	if drafted == nil {
+		t.Fatalf("want a draft, got %v", err)
 	}
-	o := pinyon.Options{Model: proposal[1], Map: proposal[2]}
-	_, err = checkFileAllowing(t.Context(), path, o)
-	if err == nil || strings.Contains(err.Error(), "Pinyon proposes") {
+	_, err = checkFileAllowing(t.Context(), path, pinyon.Options{Model: "kv", Map: drafted[1]})
+	if err == nil || strings.Contains(err.Error(), "Here is a draft") {
 		t.Errorf("want only the question about the results, got %v", err)
 	}
 }

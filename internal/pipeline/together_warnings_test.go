@@ -15,7 +15,7 @@ func TestMergedTablesKeepTheirWarnings(t *testing.T) {
 		{"", "violation", "read as strings"},
 	} {
 		doubtful, options := callLog.write(t, tableCase{rows: overwritten, options: pinyon.Options{Numeric: c.numeric}})
-		plain, _ := callLog.write(t, tableCase{rows: "2,0,1,put,other,a"})
+		plain, _ := callLog.write(t, tableCase{rows: "2,0,1,put,other,a; 2,2,3,put,other,b"})
 		options.Together = []string{doubtful}
 		r, err := checkFileAllowing(t.Context(), plain, options)
 		if err != nil {

@@ -18,7 +18,7 @@
 //
 // A table is any CSV or JSON Lines file. A [Mapping] (--map) assigns its columns to names such as f, key, in, out,
 // txn and outcome, as in "in=old+new", and renames operations, as in "op.update=cas". [ReadSample] reads a table
-// without a mapping, so that one can be proposed. In a log of statements, each row is an SQL statement, and the rows
+// without a mapping, so that one can be drafted. In a log of statements, each row is an SQL statement, and the rows
 // are joined into transactions.
 package importers
 

@@ -65,6 +65,7 @@ func (r *tableReader) output(u *rule, c cell) history.Value {
 		return r.valueOfResult(u, c)
 	}
 	switch {
+	case c.text != "" && c.text == u.kind.status && u.answer == history.Null: // the cell itself is the status
 	case u.answer == history.Null:
 		r.doubtValueOfMiss(c)
 	case u.returnsValue() && r.opts.Model != "namespace":

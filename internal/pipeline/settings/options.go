@@ -144,7 +144,7 @@ func (o *Options) Validate() error {
 	}
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
 	m, err := o.Parse.Mapping()
-	if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a proposal completes it
+	if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a draft completes it
 		return errs.Usagef("--map: %v", err)
 	}
 	if o.Parse.Format == "" {

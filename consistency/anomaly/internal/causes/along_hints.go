@@ -56,6 +56,9 @@ func (d *diagnosis) nameMisplacedValue(s *story.Story) {
 	stale, isOld := d.AsStaleResult()
 	othersAreLosses := len(fits) > 0 && algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost })
 	isOnlyStale := othersAreLosses && fits[0].Kind == repair.Stale
+	if len(fits) > 0 && fits[0].Kind == repair.Stale {
+		s.Close(s.Culprit, d.e.Pool[stale.Ignored[0]], "fits the state before")
+	}
 	switch {
 	case s.DoubtsModel, s.Name != taxonomy.Impossible && !isOnlyStale:
 	case isOnlyStale && d.e.Case.ForbidsStaleReads():

@@ -162,8 +162,15 @@ func (d *Draft) Trial() string {
 // Rows returns the number of rows in the table.
 func (d *Draft) Rows() int { return d.sample.Total }
 
-// AddsNothing reports whether the draft is the mapping that the user gave.
-func (d *Draft) AddsNothing() bool { return d.Map() == d.given.Map }
+// AddsNothing reports whether the draft has found no column that the user's mapping lacks. The user may have dropped its
+// other holes on purpose.
+func (d *Draft) AddsNothing() bool {
+	stated, _ := d.given.Mapping()
+	return len(d.unnamedColumns()) == 0 && len(d.parts) == len(stated.Stated())
+}
+
+// HasOperation reports whether the draft has a column for the name of the operation.
+func (d *Draft) HasOperation() bool { return d.mapping.HasOperation() }
 
 // Has reports whether some row fills a column.
 func (d *Draft) Has(column string) bool { return slices.Contains(d.sample.Columns, column) }
