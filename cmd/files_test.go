@@ -58,9 +58,10 @@ func TestMalformedFilesGetNoVerdict(t *testing.T) {
 	}
 }
 
-// alsoTables are the malformed files whose first row is rejected, and which make sense as plain tables.
+// alsoTables are the malformed files whose first row is rejected, and which have a column with the name of an
+// operation, as a plain table does.
 var alsoTables = map[string]bool{
-	"header_missing.jsonl": true, "info-with-a-completion-time.jsonl": true, "ok-read-without-observed.jsonl": true,
+	"header_missing.jsonl": true, "chaos-time-that-is-none.jsonl": true, "turnpike-return-that-is-no-time.csv": true,
 }
 
 // modelFor names the model under which a malformed file is read.
