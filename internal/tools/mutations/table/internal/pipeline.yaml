@@ -18,12 +18,6 @@
   test: TestScripts/streams
   package: cmd
 
-- rule: A draft leaves no column out unasked.
-  file: internal/draft/draft.go
-  old: 'd.askAboutColumns(open)'
-  new: '_ = open'
-  test: TestUneditedDraftsGiveNoWrongVerdict
-
 - rule: A history is not converted while a warning about its table is open.
   file: read_file.go
   old: 'question != nil {'
