@@ -43,8 +43,8 @@ func (p Pass) WarnIfUntested(ctx context.Context) effects.Changes {
 	c := effects.New(ctx, p.Subject, p.Raw).Changes(v, len(p.Oracles) > 0)
 	if c.MayShow && p.rewritesOnlySameValues() {
 		const brief = "no key was ever given a second value"
-		v.AddRemarks(remark.NothingChanged.Warning(brief, brief+", although keys were written again, so no read could be "+
-			"stale. Check that the history has the values that tell the writes apart"))
+		v.AddRemarks(remark.NothingChanged.Warning(brief, brief+", although keys were written again, so no read could "+
+			"tell the writes apart. Check that the history has the values that were written"))
 	}
 	if c.MayShow {
 		return c
@@ -59,8 +59,8 @@ func (p Pass) WarnIfUntested(ctx context.Context) effects.Changes {
 	return c
 }
 
-// rewritesOnlySameValues reports whether some key is written again after its first write has returned, but all writes of
-// a key store the same value, and no hints tell them apart.
+// rewritesOnlySameValues reports whether some key is written more than once, but all writes of a key store the same
+// value, and no hints tell them apart.
 func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
 	v := p.Subject.View
 	if v.Read == nil || p.Subject.Transactional || len(p.Oracles) > 0 {
@@ -79,7 +79,7 @@ func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
 		if value := v.Effect(x).Stores; value == history.Absent || value != v.Effect(first).Stores {
 			return false
 		}
-		isRewritten = isRewritten || !v.Info[x] && v.Ret[first] < v.Call[x]
+		isRewritten = isRewritten || x != first && !v.Info[x] && !v.Info[first]
 	}
 	return isRewritten
 }

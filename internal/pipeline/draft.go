@@ -114,7 +114,7 @@ func sayDraft(ctx context.Context, path string, o Options, d *draft.Draft) strin
 	var refusal error
 	if mapping, err := trial.Parse.Mapping(); err == nil && mapping.HasColumns() && d.Rows() <= maxRowsToTry {
 		refusal = describe(ctx, read, path, &trial)
-	} else if d.Map() == d.Trial() { // no answer will complete the mapping
+	} else if d.Map() == trial.Parse.Map { // no answer will complete the mapping
 		refusal = err
 	}
 	return "Here is a draft:\n" + d.Text(command(ctx, &o, path), read.Model, refusal) +

@@ -68,6 +68,10 @@ func TestUneditedDraftsGiveNoWrongVerdict(t *testing.T) {
 	eachTable(t, func(t *testing.T, path string, o pipeline.Options, want spec.Kind) {
 		o.Parse.Map = regexp.MustCompile(`optional=\w+`).FindString(o.Parse.Map) // without it, there are no rows
 		_, err := pipeline.File(t.Context(), path, o)
+		if strings.Contains(fmt.Sprint(err), "add --format table") {
+			o.Parse.Format = "table"
+			_, err = pipeline.File(t.Context(), path, o)
+		}
 		m := drafted.FindStringSubmatch(fmt.Sprint(err))
 		if m == nil {
 			t.Fatalf("there is no draft in: %v", err)

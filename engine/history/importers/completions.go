@@ -111,11 +111,8 @@ func (b *builder) fieldThatMayBeATime() string {
 	return ""
 }
 
-// mayBeATime reports whether v is a number, or a text that starts with a digit, as dates and durations do.
-func mayBeATime(v history.Value) bool {
-	text := fName(v)
-	return text != "" && isDigit(text[0])
-}
+// mayBeATime reports whether v has a digit anywhere, as numbers, dates and lists of them do.
+func mayBeATime(v history.Value) bool { return strings.ContainsAny(fName(v), "0123456789") }
 
 // eraseTimes puts every operation at time 0, which is how a history says that it has no real time
 // (history.View.NoRealTime). Notes get later times, in their order, so that no fault seems to overlap an

@@ -353,6 +353,8 @@ func (m *Mapping) check(order string) error {
 		return fmt.Errorf("the mapping has type, for rows that are events, and invoke or return, for rows that are operations")
 	case has("type") && !has("process"):
 		return incomplete("the mapping of events names no column for process, which pairs them")
+	case !has("type") && has("time") && has("took"):
+		return incomplete("the mapping has time and took; call that time invoke if it is when the call began, or else return")
 	case !has("type") && ends < 2 && !m.noClock:
 		return incomplete(needsTimes)
 	case ends == 3:

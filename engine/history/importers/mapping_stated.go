@@ -4,7 +4,6 @@ package importers
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,6 +12,9 @@ import (
 
 // Stated returns the assignments of the mapping as they were written, without its holes.
 func (m *Mapping) Stated() []string { return m.stated }
+
+// Holes returns the other assignments.
+func (m *Mapping) Holes() []string { return m.holes }
 
 // Columns returns the columns that the mapping gives a name such as "in", for one operation or else for all.
 func (m *Mapping) Columns(name, operation string) []string {
@@ -24,9 +26,19 @@ func (m *Mapping) Has(name string) bool {
 	return slices.ContainsFunc(m.stated, func(part string) bool { return strings.HasPrefix(strings.TrimSpace(part), name+"=") })
 }
 
-// NamedColumns returns all columns that the mapping names, also as unused.
-func (m *Mapping) NamedColumns() (names []string) {
-	for _, c := range slices.Concat(slices.Concat(slices.Collect(maps.Values(m.columns))...), m.unused, m.request) {
+// NamedColumns returns the columns that the mapping names for the rows of an operation, also as unused. For the
+// operation "", it returns those of all operations.
+func (m *Mapping) NamedColumns(operation string) (names []string) {
+	columns := slices.Concat(m.unused, m.request)
+	for name, named := range m.columns {
+		_, isOfOneOperation := m.byOperation[name]
+		role, _, _ := strings.Cut(name, ".")
+		isOfAnother := isOfOneOperation && m.ownNames[opName(operation)][role] != name
+		if operation == "" || !isOfAnother && !slices.Contains(m.onlyByOperation, name) {
+			columns = append(columns, named...)
+		}
+	}
+	for _, c := range columns {
 		own, _ := c.ofAnswer()
 		names = append(names, c.text, own.text)
 	}
@@ -53,5 +65,5 @@ func (m *Mapping) Meaning(operation, word string) string {
 	return cmp.Or(own(word), own(anyOtherStatus))
 }
 
-// DefaultEvent returns "start" or "end" if the type of an event has that meaning by default, and otherwise "".
-func DefaultEvent(word string) string { return new(Mapping).word(word, "start", "end") }
+// DefaultMeaning returns what a status or the type of an event means if a mapping does not list it, such as "fail", or "".
+func DefaultMeaning(word string) string { return new(Mapping).outcomeWord(word, "start", "end") }

@@ -111,7 +111,7 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 		outcome = own
 	case u.isOwn:
 		outcome = "ok"
-	case kind.status != "" || r.m.columns["outcome"] != nil:
+	case kind.status != "" || r.m.columnsFor("outcome", opName(kind.name)) != nil:
 		status, outcome = r.m.listedStatus(kind)
 	}
 	if outcome == "ok" {

@@ -18,7 +18,7 @@ type Sample struct {
 	// columns too, which follow it under names such as request.key.
 	Columns []string
 	// Rows has the first rows. It also has each later row that fills a new set of columns, or has a new text in a column
-	// with few different texts. So it shows every operation and every status.
+	// with few different texts. So it shows the operations and statuses, unless there are very many.
 	Rows []SampleRow
 	// Total counts all the rows of the table.
 	Total int
@@ -165,7 +165,7 @@ var errNoHeader = errors.New("the file has no header")
 func (r *tableRow) eachCell(visit func(name string, v history.Value) bool) {
 	var walk func(name string, v history.Value)
 	walk = func(name string, v history.Value) {
-		if v == history.Absent || name == "" || !visit(name, v) {
+		if v == history.Absent || !visit(name, v) {
 			return
 		}
 		members, _ := v.Members()

@@ -58,26 +58,36 @@ func roleOf(column string) string {
 	return ""
 }
 
-// isInside reports whether one column is a path into another.
-func isInside(column, outer string) bool { return strings.HasPrefix(column, outer+".") }
+// isInside reports whether a name is a path into the column outer. It is none if it only looks so, as a header may.
+func (d *Draft) isInside(name, outer string) bool {
+	hasObject := func(r importers.SampleRow) bool { return r.Cell(outer).Kind() == history.KindObject }
+	return strings.HasPrefix(name, outer+".") && (!d.Has(name) || slices.ContainsFunc(d.sample.Rows, hasObject))
+}
 
 // standsForItself reports whether a column is taken as a whole. Otherwise it is an object, whose fields stand for it.
 // A value is always whole, but an input, for one, may hold the operation and its key too.
 func (d *Draft) standsForItself(column string) bool {
-	fields := algo.Filter(d.sample.Columns, func(field string) bool { return isInside(field, column) })
+	fields := algo.Filter(d.sample.Columns, func(field string) bool { return d.isInside(field, column) })
 	describesCall := func(field string) bool { return slices.Contains([]string{"f", "key", "value"}, roleOf(field)) }
 	role := roleOf(column)
 	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
 		role != "" && !slices.ContainsFunc(fields, describesCall)
 }
 
-// unnamedColumns returns the columns that the user has not named.
+// unnamedColumns returns the columns that the user has not named, at least not for all operations that fill them.
 func (d *Draft) unnamedColumns() (columns []string) {
-	named := d.mapping.NamedColumns()
+	named := d.mapping.NamedColumns("")
+	for _, rows := range d.rowsByOperation() {
+		own := d.mapping.NamedColumns(d.operationOf(rows[0]))
+		named = slices.DeleteFunc(named, func(column string) bool {
+			fills := func(r importers.SampleRow) bool { return r.Text(column) != "" }
+			return !slices.Contains(own, column) && slices.ContainsFunc(rows, fills)
+		})
+	}
 	var whole []string
 	for _, column := range d.sample.Columns {
-		contains := func(outer string) bool { return isInside(column, outer) }
-		isEntered := slices.ContainsFunc(named, func(path string) bool { return isInside(path, column) })
+		contains := func(outer string) bool { return d.isInside(column, outer) }
+		isEntered := slices.ContainsFunc(named, func(path string) bool { return d.isInside(path, column) })
 		isScalar := func(r importers.SampleRow) bool { return r.Cell(column).Kind() != history.KindObject }
 		switch {
 		case slices.Contains(named, column), slices.ContainsFunc(named, contains), isEntered:
@@ -105,8 +115,13 @@ func (d *Draft) isOpen(role string) bool {
 		return !has(role) && !has("statement")
 	case "invoke", "return", "took":
 		return !has(role) && !hasTwoTimes && (!has("type") || has("pair"))
-	case "type", "time":
+	case "type", "time", "pair":
 		return !has(role) && !hasTwoTimes
+	case "txn":
+		isStatement := func(r importers.SampleRow) bool {
+			return slices.Contains([]string{"begin", "commit"}, d.operationOf(r))
+		}
+		return !has(role) && (!has("f") || slices.ContainsFunc(d.sample.Rows, isStatement))
 	}
 	return !has(role)
 }
@@ -117,9 +132,16 @@ func (d *Draft) assignColumns() (left []string) {
 	left = d.unnamedColumns()
 	take := func(name, column string) {
 		d.assign(name, column)
-		left = slices.DeleteFunc(left, func(other string) bool { return other == column })
+		left = d.unnamedColumns()
+	}
+	// If reads fill a column called value, then one called result may be their status.
+	hasValueOfRead := func(column string) bool {
+		return roleOf(column) == "value" && slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads)
 	}
 	for _, r := range roles {
+		if r.role == "out" && slices.ContainsFunc(left, hasValueOfRead) {
+			continue
+		}
 		named := algo.Filter(left, func(column string) bool { return roleOf(column) == r.role })
 		uses := []string{r.role}
 		if r.role == "value" {
@@ -171,33 +193,48 @@ func isFraction(text string) bool {
 	return hasPoint && strings.Trim(whole+fraction, "0123456789") == ""
 }
 
-// askAboutColumns asks for the role of each of the columns that some operation fills.
+// askAboutColumns asks for the role of each of the columns that some row fills.
 func (d *Draft) askAboutColumns(columns []string) {
 	const fewTexts = 6
-	isOperation := func(r importers.SampleRow) bool { return !d.lacksOperation(r) }
-	allOperations := distinct(algo.Filter(d.sample.Rows, isOperation), d.operationOf)
+	allOperations := distinct(d.sample.Rows, d.operationOf)
 	for _, column := range columns {
-		rows := algo.Filter(d.rowsThatFill(column), isOperation)
+		rows := d.rowsThatFill(column)
 		if len(rows) == 0 {
+			continue
+		}
+		if column == "" {
+			d.ask(question{hole: "header=" + importers.Hole, about: "a column without a name, as in " + d.cite(rows[0], column) +
+				". If it bears on a result, name it in the file. Then drop this hole"})
 			continue
 		}
 		about := "a column, as in " + d.cite(rows[0], column)
 		texts := distinct(rows, func(r importers.SampleRow) string { return r.Text(column) })
 		if len(texts) > 1 && len(texts) <= fewTexts && len(texts) < len(rows) {
-			texts = algo.Map(texts, func(text string) string { return cell(column, text) })
-			about = fmt.Sprintf("a column with %s, from %s on", phrase.And(texts), d.place(rows[0]))
+			shown := algo.Map(texts, func(text string) string { return cell(column, text) })
+			about = fmt.Sprintf("a column with %s, from %s on", phrase.And(shown), d.place(rows[0]))
 		}
-		operations := algo.Filter(distinct(rows, d.operationOf), func(f string) bool { return f != "" })
-		if len(operations) > 0 && len(operations) < len(allOperations) && len(operations) <= fewTexts {
+		operations := distinct(rows, d.operationOf)
+		if !slices.Contains(operations, "") && len(operations) < len(allOperations) && len(operations) <= fewTexts {
 			about += ", only for " + phrase.And(algo.Map(operations, example))
 		} else {
 			operations = nil
 		}
 		answers := d.rolesFor(column, rows[0].Cell(column), operations)
-		if _, unit := cutUnit(column); unit != "" && !d.mapping.Has("unit") && slices.Contains(answers, "took") {
+		mayFail := slices.IndexFunc(texts, func(text string) bool { return importers.DefaultMeaning(text) == "fail" })
+		_, unit := cutUnit(column)
+		switch mayBeTime := slices.Contains(answers, "took") && !d.mapping.Has("unit"); {
+		case mayFail >= 0 && rows[0].Cell(column).Kind() != history.KindBool:
+			about += fmt.Sprintf(" (as a status, %s means that the call had no effect; if it may have had one, add info=%s)",
+				texts[mayFail], logtext.Escape(texts[mayFail]))
+		case mayBeTime && unit != "":
 			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%s)", unit)
+		case mayBeTime && isFraction(rows[0].Text(column)):
+			about += " (a time needs its unit too, as in unit=s)"
+		case rows[0].Cell(column).Kind() == history.KindArray:
+			about += fmt.Sprintf(" (its elements are columns too, as in key=%s.0)", logtext.Escape(column))
 		}
 		d.ask(question{hole: importers.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
+		d.hasOpenColumn = true
 	}
 }
 
@@ -211,11 +248,11 @@ func (d *Draft) rolesFor(column string, value history.Value, operations []string
 	case value.Kind() == history.KindBool:
 		mayFit = []string{"found", "in", "out", "outcome"}
 	case isNumeric:
-		mayFit = append(mayFit, "invoke", "return", "took", "time")
-	case strings.Contains(text, " "):
+		mayFit = append(mayFit, "txn", "pair", "invoke", "return", "took", "time")
+	case strings.Contains(text, " "), value.Kind() == history.KindArray:
 		mayFit = append(mayFit, "statement", "error")
 	default:
-		mayFit = append(mayFit, "type")
+		mayFit = append(mayFit, "txn", "pair", "type")
 	}
 	answers = algo.Filter(mayFit, func(role string) bool { return d.isOpen(role) && (role != "statement" || d.isOpen("f")) })
 	if value.Kind() != history.KindBool {

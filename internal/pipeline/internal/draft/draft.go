@@ -32,6 +32,8 @@ type Draft struct {
 	parts     []string // the assignments that are settled
 	mapping   *importers.Mapping
 	questions []question
+	// hasOpenColumn says that some question is about the role of a column.
+	hasOpenColumn bool
 }
 
 // question is a hole, with what the user needs to fill it.
@@ -66,7 +68,9 @@ func New(paths []string, given Given) (*Draft, error) {
 	switch {
 	case d.sample.Unnamed != nil:
 		cells := d.sample.Unnamed
-		d.ask(question{hole: "header=" + strings.Join(slices.Repeat([]string{importers.Hole}, len(cells)), "+"),
+		begun := algo.Filter(stated.Holes(), func(hole string) bool { return strings.HasPrefix(hole, "header=") })
+		blank := "header=" + strings.Join(slices.Repeat([]string{importers.Hole}, len(cells)), "+")
+		d.ask(question{hole: append(begun, blank)[0],
 			about: "the table has no header, so name the columns of its first row, " + example(strings.Join(cells, " | ")) +
 				". Use client, op, key, value, result, status, start and end where they fit"})
 	case len(d.sample.Columns) > maxColumns:
@@ -97,9 +101,11 @@ func (d *Draft) read(paths []string) error {
 		d.sample.Columns = append(d.sample.Columns, algo.Filter(one.Columns, isNew)...)
 		d.sample.Rows = append(d.sample.Rows, one.Rows...)
 		d.sample.Total += one.Total
-		d.sample.Unnamed = append(d.sample.Unnamed[:0], one.Unnamed...)
+		if one.Unnamed != nil {
+			d.sample.Unnamed = one.Unnamed
+		}
 	}
-	if d.sample.Total == 0 && d.sample.Unnamed == nil {
+	if len(d.sample.Columns) == 0 && d.sample.Unnamed == nil {
 		return ErrNoTable
 	}
 	return nil
@@ -141,11 +147,18 @@ func (d *Draft) assign(name string, columns ...string) {
 	d.settle(name + "=" + phrase.Join(columns, "+", logtext.Escape))
 }
 
-// ask adds a question, unless an earlier one has the same hole.
+// ask adds a question, unless an earlier one has the same hole and the same answers.
 func (d *Draft) ask(q question) {
-	if !slices.ContainsFunc(d.questions, func(earlier question) bool { return earlier.hole == q.hole }) {
+	isSame := func(earlier question) bool { return earlier.hole == q.hole && slices.Equal(earlier.answers, q.answers) }
+	if !slices.ContainsFunc(d.questions, isSame) {
 		d.questions = append(d.questions, q)
 	}
+}
+
+// askWhether asks for a yes or no to an assignment. about ends with the condition for a yes.
+func (d *Draft) askWhether(name, value, about string) {
+	d.ask(question{hole: name + importers.Hole + "=" + value, standIn: name + "=" + value,
+		about: about + ", delete just the ?, and otherwise the whole hole"})
 }
 
 // Map returns the mapping, with its holes.
@@ -153,8 +166,12 @@ func (d *Draft) Map() string {
 	return strings.Join(slices.Concat(d.parts, algo.Map(d.questions, func(q question) string { return q.hole })), ",")
 }
 
-// Trial returns a mapping without holes. Reading the table with it shows what else the reader would refuse.
+// Trial returns a mapping without holes. Reading the table with it shows what else the reader would refuse. It is "" while
+// the role of a column is open, since the answer may change all that.
 func (d *Draft) Trial() string {
+	if d.hasOpenColumn {
+		return ""
+	}
 	standIns := algo.Map(d.questions, func(q question) string { return q.standIn })
 	return phrase.JoinNonEmpty(",", slices.Concat(d.parts, standIns)...)
 }

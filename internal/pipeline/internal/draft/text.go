@@ -31,8 +31,10 @@ var meanings = []struct{ answer, meaning string }{
 	{"invoke", "when the call began; add a unit, as in unit=ms"},
 	{"return", "when it returned"},
 	{"took", "how long it took"},
-	{"type", "whether the row is a call or a return"},
-	{"time", "the time of such a row"},
+	{"type", "whether the row is a call or a return; add its words, as in start=send,end=recv,info=timeout"},
+	{"time", "the time of such a row; if a row is a whole call, answer invoke or return instead"},
+	{"pair", "the id that a request shares with its response; pinyon help formats says what else they need"},
+	{"txn", "the transaction of an SQL statement"},
 	{"outcome", "the status; add its words, as in ok=DONE,fail=DENIED,info=LOST"},
 	{"error", "the message of an error"},
 	{"request", "the id by which the store recognizes a retry"},
@@ -43,8 +45,8 @@ var meanings = []struct{ answer, meaning string }{
 	{"ok", "the store answered, and the result is in the row"},
 	{"refused", "the store answered no, as to a compare-and-set"},
 	{"missing", "the store answered that the key is absent"},
-	{"fail", "the call certainly had no effect"},
-	{"info", "it may have taken effect; answer this if you are unsure"},
+	{"fail", "the call certainly had no effect, and the store gave no answer that could be checked"},
+	{"info", "it may have taken effect; answer this if you are unsure about a write"},
 }
 
 // Text returns the user's command with the draft as its mapping, and then the questions. The other arguments come from

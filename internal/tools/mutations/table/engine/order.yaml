@@ -78,8 +78,8 @@
 
 - rule: The order of a key needs no other key.
   file: comparison.go
-  old: 'd.addEdgesWithinKeys()'
-  new: ''
+  old: '!d.addEdgesWithinKeys()'
+  new: 'false'
   test: TestComparisonOrdersEachKeyByItself
 
 - rule: A pending operation is in no chain.

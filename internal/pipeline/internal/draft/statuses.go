@@ -1,0 +1,120 @@
+package draft
+
+// This file fills in the statuses whose words say what they mean, and asks about the others.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
+)
+
+// statusOf returns the status of a row, or the type of an event.
+func (d *Draft) statusOf(r importers.SampleRow) string {
+	return cmp.Or(d.text(r, "outcome"), d.text(r, "type"), d.text(r, "direction"))
+}
+
+// hasReturned reports false if a row lacks the time of its return, which the others have. It is then pending.
+func (d *Draft) hasReturned(r importers.SampleRow) bool {
+	return d.text(r, "return")+d.text(r, "took") != "" || !d.mapping.Has("return") && !d.mapping.Has("took")
+}
+
+// meaningOf returns the name under which a status belongs in the mapping, or "" if its word does not say. An error may
+// or may not have had an effect.
+func meaningOf(status string) string {
+	if meaning := importers.DefaultMeaning(status); meaning != "fail" {
+		return meaning
+	}
+	return ""
+}
+
+// askAboutStatuses lists the statuses that say what they mean, and asks about the others.
+func (d *Draft) askAboutStatuses() {
+	d.findOtherStatuses()
+	hasStatus := func(r importers.SampleRow) bool {
+		f := d.operationOf(r)
+		// Beside a column of errors alone, an empty cell is the usual case.
+		isExpected := !slices.Equal(d.mapping.Columns("outcome", f), d.mapping.Columns("error", f)) &&
+			d.mapping.Columns("outcome", f) != nil && !d.mapping.Has("type") && d.hasReturned(r)
+		isLeftOut := d.lacksOperation(r) || f != "" && d.mapping.Operation(f) == ""
+		return (d.statusOf(r) != "" || isExpected) && !isLeftOut && d.mapping.Meaning(f, d.statusOf(r)) == ""
+	}
+	filled := map[string][]string{}
+	asked := 0
+	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasStatus), d.statusOf) {
+		status := d.statusOf(rows[0])
+		hasSecret := redact.Recorded(status) != status
+		switch meaning := meaningOf(status); {
+		case meaning != "" && !hasSecret:
+			filled[meaning] = append(filled[meaning], logtext.Escape(status))
+		case !hasSecret && (asked < maxAlike || importers.DefaultMeaning(status) != ""): // a default outranks a *
+			asked++
+			d.askAboutStatus(status, rows)
+		default:
+			d.ask(question{hole: importers.Hole + "=*", answers: []string{"fail", "info"}, standIn: "info=*",
+				about: "all further statuses, such as " + example(status) + " on " + d.place(rows[0])})
+		}
+	}
+	for _, meaning := range []string{"start", "end", "ok", "info"} {
+		if words := filled[meaning]; words != nil {
+			d.settle(meaning + "=" + strings.Join(words, "|"))
+		}
+	}
+}
+
+// askAboutStatus asks what the status of some rows means.
+func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
+	word := logtext.Escape(status)
+	q := question{hole: importers.Hole + "=" + word, standIn: "info=" + word, about: "a status",
+		answers: []string{"ok", "refused", "missing", "fail", "info"}}
+	if status == "" {
+		q.about = "an empty status"
+	}
+	q.about = phrase.JoinNonEmpty(" of ", q.about, example(d.operationOf(rows[0]))) + " on " + d.place(rows[0])
+	switch {
+	case d.mapping.Has("type"):
+		q.answers = slices.Concat([]string{"start", "end"}, q.answers)
+	case algo.All(rows, d.onlyReads): // to call it unknown would leave a miss unchecked
+		q.about += ", which only reads have"
+		q.answers = []string{"ok", "missing", "fail"}
+	}
+	d.ask(q)
+}
+
+// findOtherStatuses adds to the outcome the columns that show a problem in a row which would count as a success. That
+// is an error, or a write's result other than the usual acknowledgment. An outcome that the user has named stays.
+func (d *Draft) findOtherStatuses() {
+	if stated, _ := d.given.Mapping(); stated.Has("outcome") || d.mapping.Has("type") {
+		return
+	}
+	status, message := d.mapping.Columns("outcome", ""), d.mapping.Columns("error", "")
+	withError := algo.Filter(d.sample.Rows, func(r importers.SampleRow) bool { return d.text(r, "error") != "" })
+	replace := func(columns []string) {
+		d.parts = slices.DeleteFunc(d.parts, func(part string) bool { return strings.HasPrefix(part, "outcome=") })
+		d.assign("outcome", columns...)
+	}
+	switch statuses := distinct(withError, d.statusOf); {
+	case slices.ContainsFunc(statuses, func(text string) bool { return meaningOf(text) == "ok" }):
+		replace(slices.Concat(message, status))
+	case slices.Contains(statuses, ""):
+		replace(slices.Concat(status, message))
+	}
+	for _, rows := range d.rowsByOperation() {
+		f := d.operationOf(rows[0])
+		kind := opname.KindOf(d.mapping.Operation(f))
+		out := d.mapping.Columns("out", f)
+		isOwnResult := (kind == opname.Write || kind == opname.Insert) && !slices.Equal(out, d.mapping.Columns("in", f))
+		isUnquestioned := func(r importers.SampleRow) bool { return d.text(r, "error") == "" && d.hasReturned(r) }
+		results := distinct(algo.Filter(rows, isUnquestioned), func(r importers.SampleRow) string { return d.text(r, "out") })
+		isAcknowledged := slices.ContainsFunc(results, func(text string) bool { return meaningOf(text) == "ok" })
+		if status == nil && isOwnResult && isAcknowledged && len(results) > 1 && !d.mapping.Has("outcome."+logtext.Escape(f)) {
+			d.assign("outcome."+logtext.Escape(f), slices.Concat(message, out)...)
+		}
+	}
+}
