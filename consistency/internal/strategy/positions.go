@@ -232,7 +232,7 @@ func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
 			return
 		}
 		together := slices.Concat(conditions, question.KeepingPositionsTogether(rules))
-		found, err := c.searchWithConditions(b, t, rules, together, true /* mayBeEager */)
+		found, err := c.searchWithConditions(b, t, preferring(rules, witness), together, true /* mayBeEager */)
 		if exact := c.question.PositionsMonitors(b.Context(), rules); err == nil && found.Kind == spec.Violation {
 			found.Kind = spec.Vacuous // that search has asked too much, so it proves nothing
 			if exact != nil {
@@ -250,4 +250,17 @@ func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
 		}
 	}
 	b.Run(func() { spec.Speculate(search) }) // the pass stands, even if the model panics here
+}
+
+// preferring returns r with the given order as its only soft order. A search then tries first what is close to it.
+func preferring(r *order.Rules, witness []int32) *order.Rules {
+	never := func(value int64) []int64 { return slices.Repeat([]int64{value}, r.View.N) }
+	clock := &order.Clock{In: never(int64(len(witness))), Out: never(order.OutNever)}
+	for i, op := range witness {
+		clock.In[op] = int64(i)
+		clock.Out[op] = int64(i)
+	}
+	guided := *r
+	guided.Soft = []order.Source{{Relation: clock}}
+	return &guided
 }

@@ -272,13 +272,13 @@ func TestDesignsOfTwoOraclesAreTriedTogether(t *testing.T) {
 }
 
 // No operation here is in both logs, and some are in neither, which is the hardest case. Unless the check first tries
-// the order of the sessions, six of these histories need more states than the limit.
+// the order of the sessions, more of these histories exceed the limit on states.
 func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
 	effort.Slow(t)
 	dir := t.TempDir()
 	oracles := twoOracles(t)
 	undecided := 0
-	for seed := range 10 {
+	for seed := range 30 {
 		r := rand.New(rand.NewPCG(uint64(seed), 12))
 		w := workload{store: timestamps, ops: 400, clients: 3, keys: 2, values: 5, lag: 6, timeouts: 0.06,
 			lostHints: 0.1, waitsForKey: true}
@@ -290,8 +290,8 @@ func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
 			t.Errorf("seed %d: got %v", seed, v.Kind)
 		}
 	}
-	if undecided > 3 {
-		t.Errorf("%d of 10 histories are undecided, want at most 3", undecided)
+	if undecided > 9 {
+		t.Errorf("%d of 30 histories are undecided, want at most 9", undecided)
 	}
 }
 
