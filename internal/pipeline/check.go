@@ -35,7 +35,8 @@ type (
 // File checks the history at path. It implements pinyon.CheckFile. The Result is never nil, and also has the
 // error.
 func File(ctx context.Context, path string, o Options) (*Result, error) {
-	return check(ctx, o.Title(path), &o, func(r *Result) error {
+	isChecked := false
+	r, err := check(ctx, o.Title(path), &o, func(r *Result) error {
 		if err := settings.FromFile.Refuse(&o, nil); err != nil {
 			return err
 		}
@@ -51,9 +52,14 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		if err := runStages(ctx, r, path, input, &o); err != nil {
 			return withRestOfMapping(ctx, path, o, err)
 		}
+		isChecked = true
 		// The output of etcd's robustness tests also records watches, which need a check of their own.
 		return checkWatches(ctx, r, path, input, &o)
 	})
+	if isChecked && err != nil { // the verdict depends on a question, which the mapping may answer
+		err = fail(r, withRestOfMapping(ctx, path, o, err))
+	}
+	return r, err
 }
 
 // runStages takes a history that has been read and interpreted through the remaining stages. path is "" for a history

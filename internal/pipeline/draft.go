@@ -59,13 +59,13 @@ func withDraft(ctx context.Context, path string, o Options, cause error) error {
 	return errs.Classify(&reworded)
 }
 
-// withRestOfMapping returns cause, which may be nil. If it is about a history whose mapping has no inputs or no
-// outputs, it gets a draft of the rest.
+// withRestOfMapping returns cause, which may be nil. If it is about a table whose mapping leaves questions open, it
+// gets a draft that asks them all. The reader would stop at each in turn.
 func withRestOfMapping(ctx context.Context, path string, o Options, cause error) error {
 	if cause == nil || o.Parse.Map == "" {
 		return cause
 	}
-	if mapping, _ := o.Parse.Mapping(); mapping == nil || !mapping.HasColumns() || mapping.HasValues() {
+	if mapping, _ := o.Parse.Mapping(); mapping == nil || !mapping.HasColumns() {
 		return cause
 	}
 	return completeMapping(ctx, path, o, cause)
@@ -95,6 +95,8 @@ func newDraft(ctx context.Context, path string, o Options) (*draft.Draft, error)
 		return nil, draft.ErrNoTable
 	}
 	given := draft.Given{Hints: definitions.HintsOf(o.Definitions.Oracles)}
+	mapping, err := o.Parse.Mapping()
+	given.HasAllColumns = err == nil && mapping.HasOperation() && mapping.HasValues()
 	given.Options = importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map, Order: o.Parse.Order}
 	if o.Definitions.HasModel() {
 		given.Model = &o.Definitions.Model

@@ -214,7 +214,7 @@ func (r *tableReader) warnOnce(topic string, warn func(string, ...any), format s
 // warnOfErrorWithoutOutcome warns that a row counts as ok although it has an error.
 func (r *tableReader) warnOfErrorWithoutOutcome(line int32) {
 	advice := "map outcome="
-	if r.m.columns["outcome"] != nil {
+	if r.m.columnsFor("outcome", "") != nil {
 		advice = "write " + r.m.assignment("outcome") + "+" + r.m.joined("error") + ", and add the error to info="
 	}
 	r.warnOnce("error", r.rep.warnEitherWay, "line %d has an error but no outcome, so it counts as ok; if it may not "+

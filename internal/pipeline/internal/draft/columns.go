@@ -234,7 +234,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 			about += fmt.Sprintf(" (its elements are columns too, as in key=%s.0)", logtext.Escape(column))
 		}
 		d.ask(question{hole: importers.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
-		d.hasOpenColumn = true
+		d.isTooOpen = true
 	}
 }
 

@@ -22,6 +22,8 @@ type Given struct {
 	importers.Options
 	Model *models.Entry // nil if none was named
 	Hints []string      // those that the oracles read
+	// HasAllColumns says that the columns which the mapping does not name are left out on purpose.
+	HasAllColumns bool
 }
 
 // Draft is a mapping that may have holes.
@@ -32,8 +34,10 @@ type Draft struct {
 	parts     []string // the assignments that are settled
 	mapping   *importers.Mapping
 	questions []question
-	// hasOpenColumn says that some question is about the role of a column.
-	hasOpenColumn bool
+	// wasComplete says that the user's mapping could run. The user may have dropped some holes from it on purpose.
+	wasComplete bool
+	// isTooOpen says that some question is about the role of a column or the name of an operation.
+	isTooOpen bool
 }
 
 // question is a hole, with what the user needs to fill it.
@@ -54,7 +58,8 @@ var ErrNoTable = errors.New("the file is no table")
 // New returns the draft for the files at paths, which share one mapping.
 func New(paths []string, given Given) (*Draft, error) {
 	d := &Draft{given: given, isJoined: len(paths) > 1}
-	stated, _ := given.Mapping() // it may be incomplete
+	stated, err := given.Mapping()
+	d.wasComplete = err == nil && stated.HasColumns()
 	d.settle(stated.Stated()...)
 	if err := d.read(paths); err != nil {
 		return nil, err
@@ -76,8 +81,9 @@ func New(paths []string, given Given) (*Draft, error) {
 	case len(d.sample.Columns) > maxColumns:
 		return nil, fmt.Errorf("the table has more than %d columns; name those of an operation with --map", maxColumns)
 	case d.questions == nil:
-		open := d.assignColumns()
-		d.askAboutColumns(open)
+		if !given.HasAllColumns {
+			d.askAboutColumns(d.assignColumns())
+		}
 		d.askAboutOperations()
 		d.askAboutStatuses()
 		d.askAboutMisses()
@@ -167,9 +173,9 @@ func (d *Draft) Map() string {
 }
 
 // Trial returns a mapping without holes. Reading the table with it shows what else the reader would refuse. It is "" while
-// the role of a column is open, since the answer may change all that.
+// a column or an operation is open, since the answer may change all that.
 func (d *Draft) Trial() string {
-	if d.hasOpenColumn {
+	if d.isTooOpen {
 		return ""
 	}
 	standIns := algo.Map(d.questions, func(q question) string { return q.standIn })
@@ -179,11 +185,11 @@ func (d *Draft) Trial() string {
 // Rows returns the number of rows in the table.
 func (d *Draft) Rows() int { return d.sample.Total }
 
-// AddsNothing reports whether the draft has found no column that the user's mapping lacks. The user may have dropped its
-// other holes on purpose.
+// AddsNothing reports whether the draft has no question, and no column or outcome that the user's mapping lacks.
 func (d *Draft) AddsNothing() bool {
 	stated, _ := d.given.Mapping()
-	return len(d.unnamedColumns()) == 0 && len(d.parts) == len(stated.Stated())
+	isSame := func(role string) bool { return d.mapping.Has(role) == stated.Has(role) }
+	return d.questions == nil && isSame("outcome") && slices.Equal(d.mapping.NamedColumns(""), stated.NamedColumns(""))
 }
 
 // HasOperation reports whether the draft has a column for the name of the operation.

@@ -81,7 +81,8 @@ func (d *Draft) askAboutOperations() {
 // askForName asks what the model calls an operation.
 func (d *Draft) askForName(recorded string, r importers.SampleRow) {
 	name := logtext.Escape(recorded)
-	q := question{hole: "op." + name + "=" + importers.Hole, standIn: "skip=" + name}
+	q := question{hole: "op." + name + "=" + importers.Hole}
+	d.isTooOpen = true
 	if d.given.Model == nil {
 		q.about = fmt.Sprintf("an operation on %s that no built-in model has. Give its name there, such as get or put, "+
 			"or else drop this hole, and add your own --model or skip=%s", d.place(r), name)
@@ -107,7 +108,7 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	counts := !hasUnknownShape && (strings.HasPrefix(squeezed, "inc") || strings.HasPrefix(squeezed, "dec"))
 	saysAmount, saysReply := strings.HasSuffix(squeezed, "by"), strings.HasSuffix(squeezed, "get")
 	switch {
-	case counts && !saysReply && len(given) == 0:
+	case counts && !saysReply && len(given) == 0 && !d.wasComplete:
 		d.ask(question{hole: "in." + name + "=" + importers.Hole, about: fmt.Sprintf(
 			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", recorded, d.place(rows[0]))})
 	case len(given) == 0:
