@@ -92,6 +92,12 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 	// Set is the name of the replica set. The router of a sharded cluster has none, but says that it is an
 	// "isdbgrid".
 	s.standalone = roles[0].Set == "" && roles[0].Kind != "isdbgrid"
+	if s.standalone {
+		claim.Level = "regular"
+		a.Notice = func() string {
+			return "a standalone MongoDB shows a write before it is durable, so it is checked only as regular"
+		}
+	}
 	claim.FailoverMS = 12000 // servers that the adapter did not start have MongoDB's election timeout, ten seconds
 	a.Touches = fmt.Sprintf("the collection %s in the database %s", s.collection, s.database)
 	a.Removal = fmt.Sprintf("in mongosh, db.getSiblingDB(%q).%s.drop()", s.database, s.collection)

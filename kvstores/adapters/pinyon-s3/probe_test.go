@@ -306,3 +306,19 @@ func TestOnlyProofMakesAFailure(t *testing.T) {
 		listener.Close()
 	}
 }
+
+func TestAnEmpty404IsAMissOnlyFromTheStore(t *testing.T) {
+	for id, want := range map[string]bool{"": false, "17A2": true} {
+		listener := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("X-Amz-Request-Id", id)
+			w.WriteHeader(404)
+		}))
+		c, _ := newStore().Connect(t.Context(), adapter.Session{Address: listener.URL})
+		for _, f := range []string{"get", "delete"} {
+			if r := c.Do(t.Context(), adapter.Op{F: f, Key: "k"}); (r.Outcome == "ok") != want {
+				t.Errorf("%s with the request id %q: %+v", f, id, r)
+			}
+		}
+		listener.Close()
+	}
+}

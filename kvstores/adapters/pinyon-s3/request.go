@@ -65,7 +65,8 @@ func (c *client) send(ctx context.Context, req request) (r response, err error) 
 	if err != nil {
 		return r, err
 	}
-	refused := &refusal{status: r.status, region: r.header.Get("X-Amz-Bucket-Region"), empty: len(r.body) == 0}
+	refused := &refusal{status: r.status, region: r.header.Get("X-Amz-Bucket-Region")}
+	refused.isBareAnswer = len(r.body) == 0 && r.header.Get("X-Amz-Request-Id") != ""
 	// The completion of an upload can fail after its status 200. The body is then an XML error.
 	if r.status/100 == 2 && (req.method != "POST" || xml.Unmarshal(r.body, refused) != nil) {
 		return r, nil
@@ -132,7 +133,8 @@ type refusal struct {
 	Code, Message string
 	status        int
 	region        string // the bucket's region, if the server named it
-	empty         bool   // it has no body
+	// isBareAnswer says that it has no body, but a header shows that the store sent it, and no proxy.
+	isBareAnswer bool
 }
 
 func (r *refusal) Error() string {
@@ -187,5 +189,5 @@ func unsupported(err error) bool {
 // may be missing, or a proxy may not find the server.
 func absent(err error) bool {
 	r := refusalOf(err)
-	return r.status == 404 && (r.Code == "NoSuchKey" || r.Code == "NotFound" || r.empty)
+	return r.status == 404 && (r.Code == "NoSuchKey" || r.Code == "NotFound" || r.isBareAnswer)
 }

@@ -25,6 +25,10 @@ const serverFlags = `--socket= --skip-name-resolve --max-connections=300 --table
 	--innodb-buffer-pool-size=32M --innodb-use-native-aio=0 --innodb-flush-method=fsync --loose-innodb-log-file-buffering=ON
 	--loose-innodb-log-file-mmap=OFF --key-buffer-size=1M --aria-pagecache-buffer-size=1M`
 
+// binaryLogFlags make a commit durable before others can see it. Without a binary log, InnoDB shows it first, so a crash
+// may undo a write that a client has read.
+const binaryLogFlags = "--log-bin=binlog --sync-binlog=1 --server-id=1"
+
 // createScript is a shell script that makes the data directory $2 with the server program $1, whose flags follow. It
 // creates the user pinyon with the password $MYSQL_PWD, and runs the statement $TABLE. Of the system tables, it
 // makes only those that the server needs to check a password.
@@ -76,7 +80,7 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 		Path:  server,
 		Setup: []adapter.Process{setup},
 		Args: slices.Concat(args, []string{"--bind-address=" + host, "--port=" + port},
-			strings.Fields(s.config.Options["flags"])),
+			strings.Fields(binaryLogFlags), strings.Fields(s.config.Options["flags"])),
 	}, nil
 }
 

@@ -108,6 +108,15 @@ func (s *store) dial(ctx context.Context, address string) (sqlstore.Conn, error)
 		config.Params[snapshotIsolation] = value
 	}
 	conn, err := connect(ctx, config)
+	if err == nil {
+		// With completion_type=CHAIN, each commit would begin a transaction. A server may lack the variable.
+		if _, _, err = conn.Run(ctx, "SET completion_type = 0"); sqlstore.Refused(err) {
+			err = nil
+		} else if err != nil {
+			conn.Close()
+			return nil, err
+		}
+	}
 	// If TLS failed, advise the URL parameter that trusts an issuer, or the one that turns TLS off.
 	return conn, sqlstore.AdviseTLS(err, errors.Is(err, mysql.ErrNoTLS), "cacert", "tls=false")
 }

@@ -59,7 +59,9 @@ func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 		if c.store.primaries != nil {
 			choose = c.follow
 		}
-		if err := choose(ctx, op.F == "get" || op.F == "read"); err != nil {
+		// A set has many rows, and a replica may show their commits in another order than its primary.
+		mayUseReplica := (op.F == "get" || op.F == "read") && c.store.workload != "set"
+		if err := choose(ctx, mayUseReplica); err != nil {
 			result := adapter.Fail(err)
 			result.Never = errors.Is(err, adapter.ErrPermanent)
 			return result

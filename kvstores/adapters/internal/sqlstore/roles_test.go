@@ -127,3 +127,22 @@ func TestClientsDialTheAddressesOfTheirSession(t *testing.T) {
 		t.Errorf("a get and a put by a client of the replica dialed %v", dialed)
 	}
 }
+
+func TestASetIsReadAtThePrimary(t *testing.T) {
+	s, claim := storeOf(t, "set", "serializable")
+	primary := fakeWithRole(endpoint.Role{})
+	replica := fakeWithRole(endpoint.Role{Replica: true})
+	if _, err := attach(t, s, claim, primary, replica); err != nil {
+		t.Fatal(err)
+	}
+	primary.sent, replica.sent = nil, nil
+	routes := map[string]map[string]string{"n1": {adapter.ClientPort: "primary"}, "n2": {adapter.ClientPort: "replica"}}
+	client := s.Client(adapter.Session{Node: "n2", Cluster: adapter.Cluster{Routes: routes}},
+		func(_ context.Context, address string) (Conn, error) {
+			return map[string]Conn{"primary": primary, "replica": replica}[address], nil
+		})
+	client.Do(t.Context(), adapter.Op{F: "read", Key: "k"})
+	if !slices.Contains(primary.sent, "SELECT") || slices.Contains(replica.sent, "SELECT") {
+		t.Errorf("the primary got %v, and the replica %v", primary.sent, replica.sent)
+	}
+}
