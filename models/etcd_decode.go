@@ -219,12 +219,15 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 		}
 		ops = append(ops, op)
 	}
-	revision := decode.Optional("revision", decode.Position)
+	revision := decode.Optional("revision", decode.Number.Where("a 64-bit integer", func(number history.Value) bool {
+		_, fits := number.Int64()
+		return fits
+	}))
 	for _, r := range etcdRequests(revision) {
 		add(r.f, decode.Record(append(r.fields, decode.Ignored("op"))...), func(request history.Value) EtcdIn {
 			in := EtcdDo(etcdOp(r.f, request))
 			if r.f == "range" {
-				in.Revision = decode.Int64(request.Get("revision"))
+				in.Revision = max(0, decode.Int64(request.Get("revision"))) // for etcd, 0 and below mean the latest
 			}
 			return in
 		})

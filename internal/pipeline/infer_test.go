@@ -144,6 +144,7 @@ func TestInferredModels(t *testing.T) {
 		{"db append strong-snapshot-isolation", staleList, nil, "list-append", bad, "level strong-snapshot-isolation"},
 		{"db", staleList, log(":consistency-models [:update-atomic]"), "", 0, "update-atomic, which is not in pinyon levels; choose one with --level"},
 		{"db", staleList, log(":consistency-models [:serializable :strong-snapshot-isolation]"), "", 0, "several levels"},
+		{"db", staleList, log(":consistency-models [:strong-session-read-committed]"), "", 0, "in Elle allows fractured reads"},
 	} {
 		t.Run(c.folder+"/"+c.model, func(t *testing.T) {
 			path := writeStore(t, c.folder, c.ops, c.files...)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"pinyon/engine/history"
@@ -292,7 +293,34 @@ func (r *edn) dispatch(depth int) (history.Value, error) {
 		}
 		return v, nil
 	}
-	return history.Tag(name, v), nil
+	return history.Tag(name, normalTagged(name, v)), nil
+}
+
+// normalTagged gives an instant or a UUID the spelling that Clojure prints, since EDN compares them by what they name.
+func normalTagged(tag string, v history.Value) history.Value {
+	text, _ := v.Str()
+	switch {
+	case v.Kind() != history.KindString:
+	case tag == "uuid":
+		return history.String(strings.ToLower(text))
+	case tag == "inst":
+		// A timestamp may stop after any field. The missing ones have their lowest values.
+		const lowest = "0000-01-01T00:00:00"
+		local, zone := text, "Z"
+		if at := strings.LastIndexAny(text, "Z+-"); at >= len("0000-01-01") || at > 0 && text[at] != '-' {
+			local, zone = text[:at], text[at:]
+		}
+		instant, err := time.Parse(time.RFC3339Nano, local+lowest[min(len(local), len(lowest)):]+zone)
+		if err != nil {
+			break
+		}
+		layout := "2006-01-02T15:04:05.000"
+		if instant.Nanosecond()%1e6 != 0 {
+			layout += "000000"
+		}
+		return history.String(instant.UTC().Format(layout) + "-00:00")
+	}
+	return v
 }
 
 // unreadable reads #<...>, how Clojure printed objects before 1.7, as a text. It

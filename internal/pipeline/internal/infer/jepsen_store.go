@@ -184,6 +184,9 @@ var elleLevels = map[string]string{
 func strongest(list []string, source string) (string, error) {
 	var levels []string
 	for _, name := range list {
+		if name == "strong-session-read-committed" {
+			return "", fmt.Errorf("%s records the level %s, which in Elle allows fractured reads, but here does not", source, name)
+		}
 		l, err := consistency.LookupLevel(cmp.Or(elleLevels[name], name))
 		if err != nil {
 			return "", fmt.Errorf("%s records the level %s, which is not in pinyon levels", source, name)
