@@ -56,7 +56,7 @@ func bindable(e Entry, ops []decode.Decoder, model func(initial history.Value) (
 
 // decodingTable returns what package decode needs to know of the model e, whose operations are ops.
 func (e Entry) decodingTable(ops []decode.Decoder) decode.Table {
-	return decode.Table{Model: e.Name, Ops: ops, Prepare: e.prepare}
+	return decode.Table{Model: e.Name, Ops: ops, Prepare: e.prepare, Initial: e.ownInitial}
 }
 
 // inseparable passes on the result of a Bind, after marking that the model was made for the whole history and might

@@ -244,7 +244,8 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	add("lease-revoke", lease, func(request history.Value) EtcdIn {
 		return EtcdIn{F: "lease-revoke", Lease: request.Get("lease")}
 	})
-	add("compact", decode.Arguments(revision, decode.Ignored("physical")), func(request history.Value) EtcdIn {
+	upTo := decode.Optional("revision", decode.Position)
+	add("compact", decode.Arguments(upTo, decode.Ignored("physical")), func(request history.Value) EtcdIn {
 		return EtcdIn{F: "compact", Revision: decode.Int64(request.Get("revision"))}
 	})
 	add("defragment", decode.Irrelevant.Unlisted(), func(history.Value) EtcdIn { return EtcdIn{F: "defragment"} })

@@ -43,7 +43,7 @@ func Load(path string, data []byte) (Entry, error) {
 		return Entry{}, err
 	}
 	initialDoc := "The state starts as " + file.Initial.Label() + ". To change that, give --init any value."
-	e := Entry{Name: file.Name, Doc: file.Doc, Initial: initialDoc, Text: string(data)}
+	e := Entry{Name: file.Name, Doc: file.Doc, Initial: initialDoc, Text: string(data), ownInitial: file.Initial}
 	e.Traits.AcceptsEditedStates = true // an expression that meets a value of the wrong kind only fails
 	// bindable gives e its Bind, from the file's operations and the constructor of its model.
 	e = bindable(e, file.Ops, file.NewModel)

@@ -51,10 +51,11 @@ type Entry struct {
 	// fromUnknown binds a history with an unknown initial state; nil: the model cannot
 	// start from one. A model made by entryWithContext sees to that itself.
 	fromUnknown    unknownStart
-	options        []option  // its variants
-	hasPlainWrites bool      // see history.View.HasPlainWrites, which is set anyway for a model without an Effect
-	joinsKeys      bool      // a rename makes one object of two keys
-	analysis       *Analysis // that the entry stands for, if any
+	options        []option      // its variants
+	hasPlainWrites bool          // see history.View.HasPlainWrites, which is set anyway for a model without an Effect
+	ownInitial     history.Value // that of a model file
+	joinsKeys      bool          // a rename makes one object of two keys
+	analysis       *Analysis     // that the entry stands for, if any
 }
 
 // Spread returns the history that the Subject of Bind refers to. That is h, unless some

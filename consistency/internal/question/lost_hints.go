@@ -63,7 +63,12 @@ func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
 		}
 		if hasHint(op) {
 			isHintedName[v.F[op]] = true
-		} else if e := v.Effect(op); !e.Refused && e.Finds != history.Null && e.Removal != history.Removes {
+			continue
+		}
+		e := v.Effect(op)
+		// The effect of a null that may also mean "unknown", as in Jepsen, does not say what it found.
+		foundNothing := e.Finds == history.Null || v.Read != nil && v.Read[op] && v.Out != nil && v.Out.At(int(op)) == history.Null
+		if !e.Refused && !foundNothing && e.Removal != history.Removes {
 			unhinted = append(unhinted, op)
 		}
 	}

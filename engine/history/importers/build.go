@@ -281,6 +281,10 @@ func (b *builder) add(i int32) error {
 	case c == nil && ev.kind == evInfo, c != nil && c.open < 0 && ev.kind == evInfo && ev.process == history.Absent:
 		b.note(i)
 		return nil
+	// Some tests log their faults under the number of a client.
+	case ev.kind == evInfo && c.open < 0 && b.opts.IsIgnored != nil && b.opts.IsIgnored(ev.f):
+		b.note(i)
+		return nil
 	case c == nil || ev.kind != evInvoke && c.open < 0:
 		return b.src.errorOn(ev.line, "%s completes %s (%s) without having invoked it", ev.who(), orOp(ev.f), ev.kind)
 	case ev.seldom().malformed != nil:

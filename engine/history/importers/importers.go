@@ -57,6 +57,8 @@ type Options struct {
 	ExactTimes bool
 	// ClockErrorIsTotal says that ClockError includes Report.Resolution, as the clock error of a proof does.
 	ClockErrorIsTotal bool
+	// IsIgnored, if set, reports whether the caller will leave out the operations with a name.
+	IsIgnored func(f string) bool
 	// Transcript, if set, gets the text of the file, and how the columns of a table were used.
 	Transcript *Transcript
 

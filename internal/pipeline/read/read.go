@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"slices"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -105,6 +106,11 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		how.Model = model.Name
 	}
 	how.Vocabulary = vocabulary(model.Ops)
+	if len(o.Ignore) > 0 {
+		how.IsIgnored = func(f string) bool {
+			return slices.ContainsFunc(o.Ignore, func(pattern string) bool { return models.MatchesOperation(pattern, f) })
+		}
+	}
 	how.StrictKeys = !o.Verifying
 	how.MeasuresTime = o.MeasuresTime() && !o.TriesUnits
 	if how.Keyed == settings.KeyedByField { // the values are no pairs, and package interpret moves the field

@@ -21,6 +21,8 @@ type Table struct {
 	Model   string // the name, for error messages
 	Ops     []Decoder
 	Prepare Prepare // may be nil
+	// Initial is the value with which the model starts unless the user gives another, or Absent if it does not say.
+	Initial history.Value
 }
 
 // Bind decodes h, and pairs it with the model that newModel makes for the initial value.
@@ -63,6 +65,7 @@ func (o Options) nilIsUnknown(h *history.Raw) (bool, error) {
 type Binder struct {
 	Reading
 	model          string
+	ownInitial     history.Value // see Table.Initial
 	Ops            []Decoder
 	nilUnknown     bool
 	mayRepeatInput bool // see Recorded.MayRepeatInput
@@ -77,6 +80,7 @@ func NewBinder(h *history.Raw, t Table, o Options) (*Binder, error) {
 	b := &Binder{Reading: Reading{History: h, Options: o, recorded: h}, model: t.Model, Ops: t.Ops, nilUnknown: unknown}
 	exact := h.Format == "" || h.Format == "native" || h.Format == "jepsen-edn" || h.Header.Completions != ""
 	b.mayRepeatInput = !exact
+	b.ownInitial = t.Initial
 	if err == nil && t.Prepare != nil {
 		err = b.checkNames()
 	}

@@ -397,8 +397,9 @@ func (b *Binder) storedValues() map[history.Value]bool {
 			stored[part.Value] = true
 		}
 	}
-	stored[b.Options.InitialOf(h)] = true
-	addParts(b.Options.InitialOf(h))
+	initial := cmp.Or(b.Options.InitialOf(h), b.ownInitial)
+	stored[initial] = true
+	addParts(initial)
 	takesValue := map[string]bool{} // otherwise the value is a part of the input, as in a compare-and-set
 	for _, f := range h.OperationNames() {
 		o := b.decoderNamed(f)

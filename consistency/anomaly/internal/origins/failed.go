@@ -129,7 +129,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.View.Ops[x]
 	return algo.Filter(v.Positions(), func(f int32) bool {
-		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) &&
+		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || v.NoRealTime()) &&
 			(v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
 	})
 }
