@@ -283,6 +283,7 @@ func (b *builder) add(i int32) error {
 		return nil
 	// Some tests log their faults under the number of a client.
 	case ev.kind == evInfo && c.open < 0 && b.opts.IsIgnored != nil && b.opts.IsIgnored(ev.f):
+		b.rep.IgnoredEvents = algo.AppendNew(b.rep.IgnoredEvents, strings.Clone(ev.f))
 		b.note(i)
 		return nil
 	case c == nil || ev.kind != evInvoke && c.open < 0:

@@ -15,6 +15,9 @@ import (
 
 // Report says what an import found, decided, skipped and dropped.
 type Report struct {
+	// IgnoredEvents has the names of the events without a call that Options.IsIgnored made notes of.
+	IgnoredEvents []string
+
 	Path, Format, Why string          // Path: the file that was read; Why: what told the format
 	Defaults          Defaults        // the rules that the format implies
 	Order             history.OrderBy // the clock that decides: times or lines

@@ -212,10 +212,7 @@ func (input *Input) ignore(patterns []string) {
 			keep = append(keep, int32(i))
 		}
 	}
-	all := algo.SortedKeys(ignored)
-	for _, note := range h.Notes { // an ignored event without a call has become one
-		all = algo.AppendNew(all, note.Name)
-	}
+	all := slices.Concat(algo.SortedKeys(ignored), input.Imported.IgnoredEvents)
 	for _, p := range patterns {
 		if !slices.ContainsFunc(all, func(f string) bool { return models.MatchesOperation(p, f) }) {
 			// The last argument is the advice if no name is close to p.

@@ -220,7 +220,9 @@ func (d *Draft) askAboutColumns(columns []string) {
 			operations = nil
 		}
 		answers := d.rolesFor(column, rows[0].Cell(column), operations)
-		mayFail := slices.IndexFunc(texts, func(text string) bool { return importers.DefaultMeaning(text) == "fail" })
+		mayFail := slices.IndexFunc(texts, func(text string) bool {
+			return importers.DefaultMeaning(text) == "fail" && cell(column, text) == text
+		})
 		_, unit := cutUnit(column)
 		switch mayBeTime := slices.Contains(answers, "took") && !d.mapping.Has("unit"); {
 		case mayFail >= 0 && rows[0].Cell(column).Kind() != history.KindBool:
@@ -259,7 +261,7 @@ func (d *Draft) rolesFor(column string, value history.Value, operations []string
 		answers = append(answers, "key") // it may be a further part of one
 	}
 	for _, f := range operations {
-		answers = append(answers, "in."+logtext.Escape(f), "out."+logtext.Escape(f))
+		answers = append(answers, "in."+escapeName(f), "out."+escapeName(f))
 	}
 	if operations == nil {
 		answers = append(answers, "in.x", "out.x")

@@ -80,7 +80,7 @@ func (d *Draft) askAboutOperations() {
 
 // askForName asks what the model calls an operation.
 func (d *Draft) askForName(recorded string, r importers.SampleRow) {
-	name := logtext.Escape(recorded)
+	name := escapeName(recorded)
 	q := question{hole: "op." + name + "=" + importers.Hole}
 	d.isTooOpen = true
 	if d.given.Model == nil {
@@ -97,7 +97,7 @@ func (d *Draft) askForName(recorded string, r importers.SampleRow) {
 // that open. rows are those of f. hasUnknownShape says that the model does not describe f.
 func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownShape bool) {
 	recorded := d.operationOf(rows[0])
-	name := logtext.Escape(recorded)
+	name := escapeName(recorded)
 	if d.mapping.Has("in."+name) || d.mapping.Has("out."+name) || d.mapping.Has("type") {
 		return
 	}
@@ -110,7 +110,7 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	switch {
 	case counts && !saysReply && len(given) == 0 && !d.wasComplete:
 		d.ask(question{hole: "in." + name + "=" + importers.Hole, about: fmt.Sprintf(
-			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", recorded, d.place(rows[0]))})
+			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", example(recorded), d.place(rows[0]))})
 	case len(given) == 0:
 	case isShared && (counts && !saysAmount && !saysReply || hasUnknownShape && opname.KindOf(f) == opname.Other):
 		rest := "." + name + "=" + logtext.Escape(in[0])

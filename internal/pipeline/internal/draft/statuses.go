@@ -50,10 +50,12 @@ func (d *Draft) askAboutStatuses() {
 	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasStatus), d.statusOf) {
 		status := d.statusOf(rows[0])
 		hasSecret := redact.Recorded(status) != status
+		isError := slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "error") == status })
+		isBeyondStar := status == "" || importers.DefaultMeaning(status) != "" // a * would not stand for it
 		switch meaning := meaningOf(status); {
-		case meaning != "" && !hasSecret:
+		case meaning != "" && !hasSecret && !(isError && meaning == "ok"):
 			filled[meaning] = append(filled[meaning], logtext.Escape(status))
-		case !hasSecret && (asked < maxAlike || importers.DefaultMeaning(status) != ""): // a default outranks a *
+		case !hasSecret && (asked < maxAlike || isBeyondStar):
 			asked++
 			d.askAboutStatus(status, rows)
 		default:
@@ -99,8 +101,11 @@ func (d *Draft) findOtherStatuses() {
 		d.parts = slices.DeleteFunc(d.parts, func(part string) bool { return strings.HasPrefix(part, "outcome=") })
 		d.assign("outcome", columns...)
 	}
+	succeeded := func(r importers.SampleRow) bool { return meaningOf(d.statusOf(r)) == "ok" }
+	// If every success has an error, that cell has a placeholder, which would hide all statuses.
+	successes := algo.Count(withError, succeeded)
 	switch statuses := distinct(withError, d.statusOf); {
-	case slices.ContainsFunc(statuses, func(text string) bool { return meaningOf(text) == "ok" }):
+	case successes > 0 && successes < algo.Count(d.sample.Rows, succeeded):
 		replace(slices.Concat(message, status))
 	case slices.Contains(statuses, ""):
 		replace(slices.Concat(status, message))
@@ -113,8 +118,8 @@ func (d *Draft) findOtherStatuses() {
 		isUnquestioned := func(r importers.SampleRow) bool { return d.text(r, "error") == "" && d.hasReturned(r) }
 		results := distinct(algo.Filter(rows, isUnquestioned), func(r importers.SampleRow) string { return d.text(r, "out") })
 		isAcknowledged := slices.ContainsFunc(results, func(text string) bool { return meaningOf(text) == "ok" })
-		if status == nil && isOwnResult && isAcknowledged && len(results) > 1 && !d.mapping.Has("outcome."+logtext.Escape(f)) {
-			d.assign("outcome."+logtext.Escape(f), slices.Concat(message, out)...)
+		if status == nil && isOwnResult && isAcknowledged && len(results) > 1 && !d.mapping.Has("outcome."+escapeName(f)) {
+			d.assign("outcome."+escapeName(f), slices.Concat(message, out)...)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history/importers"
 	"pinyon/internal/commandline"
+	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 )
@@ -136,3 +137,6 @@ func (d *Draft) cite(r importers.SampleRow, column string) string {
 func cell(column, text string) string {
 	return example(strings.TrimPrefix(redact.Recorded(column+"="+text), column+"="))
 }
+
+// escapeName returns the name of an operation as a mapping has it. Secrets go first, since escapes would disguise them.
+func escapeName(name string) string { return logtext.Escape(redact.Recorded(name)) }
