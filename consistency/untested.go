@@ -67,6 +67,7 @@ func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
 		return false
 	}
 	firstWrite := map[int32]int32{}
+	completed := map[int32]int{} // writes, by key
 	for x := range int32(v.N) {
 		if v.Read[x] || v.Idle[x] {
 			continue
@@ -79,7 +80,11 @@ func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
 		if value := v.Effect(x).Stores; value == history.Absent || value != v.Effect(first).Stores {
 			return false
 		}
-		isRewritten = isRewritten || x != first && !v.Info[x] && !v.Info[first]
+		if !v.Info[x] && !v.Info[first] {
+			completed[v.Key[x]]++
+			// Two clients that each write once may just have raced to set the key.
+			isRewritten = isRewritten || completed[v.Key[x]] > 2 || x != first && v.Process[x] == v.Process[first]
+		}
 	}
 	return isRewritten
 }

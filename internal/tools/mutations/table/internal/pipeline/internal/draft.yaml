@@ -1,7 +1,7 @@
 - rule: A draft leaves no column out unasked.
   file: draft.go
-  old: 'd.askAboutColumns(open)'
-  new: '_ = open'
+  old: 'd.askAboutColumns(d.assignColumns())'
+  new: 'd.assignColumns()'
   test: TestUneditedDraftsGiveNoWrongVerdict
   package: internal/pipeline
 
