@@ -35,6 +35,9 @@ func FailedWrite(e *cores.Explorer, x int32, value history.Value) *story.Story {
 	s := story.New(e, taxonomy.FailedWrite, x, x)
 	concerns(s, value)
 	op := ShowFailed(s, f)
+	if v := all.View; !v.NoRealTime() && v.Call[f] > v.Ret[e.View.Ops[x]] {
+		s.Advice = []string{"That write was called only after the read had returned. Did the store start with data (--init)?"}
+	}
 	failure := SayFailure(e.Case, op.At)
 	places, areIDs := story.PlacesAndForm([]story.Op{op, story.Describe(e.Subject, x)}) // as the drawing labels its rows
 	place := places[0]
@@ -129,7 +132,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.View.Ops[x]
 	return algo.Filter(v.Positions(), func(f int32) bool {
-		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || v.NoRealTime()) &&
+		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) &&
 			(v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
 	})
 }

@@ -99,8 +99,7 @@ func initialAdvice(c *scope.Case, s *story.Story) string {
 				"Use that option only if it was, because the check then accepts any initial state, " +
 				"even a value that nobody wrote."
 			return c.InitialAdvice
-		// A recorded operation, even a failed one, explains the value; see initial_limits.go.
-		case passes && accountedFor(c, cmp.Or(c.WithFailed(), c.Subject), guesses[i]):
+		case passes && accountedFor(c, guesses[i]): // a recorded operation explains the value; see initial_limits.go
 			return ""
 		case passes:
 			c.InitialAdvice = "The history passes with " + flag + ". Is that what the store started with?"

@@ -6,6 +6,7 @@ package origins
 // is suggested only if no operation of the history accounts for it.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/scope"
@@ -37,10 +38,11 @@ func isCommonDefault(v history.Value) bool {
 	return v == history.Int(0) || v == history.String("") || v == history.False || v == history.Null
 }
 
-// accountedFor reports whether an operation of s accounts for a part of the guessed
+// accountedFor reports whether an operation of the history, even a failed one, accounts for a part of the guessed
 // initial value: the operation wrote that value, or added one of its elements, or added that amount or its
 // negative.
-func accountedFor(c *scope.Case, s *spec.Subject, initial history.Value) bool {
+func accountedFor(c *scope.Case, initial history.Value) bool {
+	s := cmp.Or(c.WithFailed(), c.Subject)
 	// The test needs recorded values, and one model for all keys. ModelOf is set if there are several.
 	if s.View.In == nil || s.ModelOf != nil {
 		return false

@@ -185,7 +185,7 @@ func Advise(s *story.Story, value history.Value) {
 	s.Doubt = taxonomy.Advice{Kind: taxonomy.MissingWrite, Text: "Is a write missing from the recording?"}
 	first := algo.All(earlier, func(w int32) bool { return e.View.Ret[w] >= e.View.Call[x] })
 	if a := e.Case.About; e.Subject.Transactional && first && a != nil && a.Header.Initial == history.Absent &&
-		!a.Header.InitialUnknown && e.Case.MayCopy() && !accountedFor(e.Case, e.Case.Subject, value) {
+		!a.Header.InitialUnknown && e.Case.MayCopy() && !accountedFor(e.Case, value) {
 		s.Doubt.Text = "Is a write missing from the recording, or did the store start with data (--init)?"
 	}
 	if r := e.Registers; r != nil && e.Case.About != nil && e.Case.About.Header.InitialUnknown &&
