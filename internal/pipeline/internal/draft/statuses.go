@@ -102,10 +102,17 @@ func (d *Draft) findOtherStatuses() {
 		d.assign("outcome", columns...)
 	}
 	succeeded := func(r importers.SampleRow) bool { return meaningOf(d.statusOf(r)) == "ok" }
-	// If every success has an error, that cell has a placeholder, which would hide all statuses.
-	successes := algo.Count(withError, succeeded)
+	errorOf := func(r importers.SampleRow) string { return d.text(r, "error") }
+	besideSuccess := distinct(algo.Filter(d.sample.Rows, succeeded), errorOf)
+	// A text that stands beside both a success and another status, as a placeholder does, would hide that status.
+	hidesStatus := slices.ContainsFunc(withError, func(r importers.SampleRow) bool {
+		return d.statusOf(r) != "" && !succeeded(r) && slices.Contains(besideSuccess, errorOf(r))
+	})
 	switch statuses := distinct(withError, d.statusOf); {
-	case successes > 0 && successes < algo.Count(d.sample.Rows, succeeded):
+	case hidesStatus && len(besideSuccess) > 1:
+		d.ask(question{hole: "outcome=" + importers.Hole, about: "neither the status nor the error alone shows which calls " +
+			"succeeded. If the status does after all, drop this hole. Otherwise join the two in the file"})
+	case !hidesStatus && slices.ContainsFunc(withError, succeeded):
 		replace(slices.Concat(message, status))
 	case slices.Contains(statuses, ""):
 		replace(slices.Concat(status, message))
