@@ -59,6 +59,13 @@ func TestOtherReadingsOfResults(t *testing.T) {
 		{"queue", emptied + "; dequeue - 5", "", "the explanation may be about the wrong operations"},
 		{"queue", "enqueue -1 -; dequeue - -1; dequeue - -1", "", "not linearizable"},
 		{"queue", "dequeue - -1; enqueue -1 -", "", "not linearizable"},
+		// A store's own error may stand in the place of a value.
+		{"kv", `put 5 -; get - "BUSY"; get - 5`, "", "there is no violation: --answer get:BUSY=info"},
+		{"kv", `put "a" -; get - "unavailable"; get - "a"`, "", "--answer get:unavailable=info"},
+		{"kv", `put 5 -; get - "LOADING\u0020data"; get - 5`, "", "is an error, there is no violation"},
+		{"kv", `put 5 -; get - "BUSY"; get - 5`, "get:*=value", "value nobody wrote"},
+		{"kv", `put 5 -; put 6 -; get - "BUSY"; get - 5`, "", "not linearizable"},
+		{"kv", `put "a" -; get - "ghost"; get - "a"`, "", "value nobody wrote"},
 		// A pass needs the other reading too, unless the history speaks against it.
 		{"mutex", "lock - 256; unlock - -; lock - 0", "", "If 0 is a refusal, there is a violation"},
 		{"mutex", "lock - null", "", "but not with --answer"},

@@ -49,7 +49,7 @@ func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
 	forms := formsOf(u.stored)
 	nothing := b.guessNothing(t, u, forms)
 	var failure, value reading.Guess
-	b.addErrorAlternative(&failure, t, u.results)
+	b.addErrorAlternative(&failure, t, u.results, forms)
 	rest := b.addWrapperAlternatives(&value, t, u)
 	if !u.alsoPlain && !b.definesResults(t.o) {
 		b.addEncodingAlternative(&value, t, rest, forms)
@@ -245,10 +245,16 @@ func (b *Binder) mayBeUnwritten(t *tally, r result) bool {
 }
 
 // addErrorAlternative is for a read that returned an error or a timeout in place of a value.
-func (b *Binder) addErrorAlternative(g *reading.Guess, t *tally, results []result) {
+func (b *Binder) addErrorAlternative(g *reading.Guess, t *tally, results []result, forms storedForms) {
+	mayBeAppended := b.appendedTextTest()
 	failures := resultsWhere(results, func(v history.Value) bool {
-		word := history.WordOf(v)
-		return word == history.WordError || word == history.WordTimeout
+		if word := history.WordOf(v); word == history.WordError || word == history.WordTimeout {
+			return true
+		}
+		// Each store has its own errors, such as BUSY, or "LOADING the dataset".
+		text, _ := v.Str()
+		mayBeMessage := history.MayReportFailure(text) || strings.Contains(text, " ") && forms.isUnlike(v)
+		return mayBeMessage && !meansNothing(v) && !mayBeAppended(v) && !b.definesResults(t.o)
 	})
 	if len(failures) > 0 {
 		statements := algo.Map(failures, func(r result) string { return nameOf(r.value) + "=" + reading.Info })
