@@ -167,7 +167,7 @@ var tableRefusals = []struct{ mapping, text, want string }{
 	{"f=f,invoke=i,return=r", lines("f,i,r", "inc,1e1000000000,2"), "-:2:5: 1e1000000000 is not a time; expected a number, or a date such as 2020-05-13T10:57:38.07Z (mapping invoke=i)"},
 	{"f=op,invoke=begin,return=end", lines("op,start,end"), `-:1: there is no column "begin"; the columns are op, start, end (mapping invoke=begin)`},
 	{"f=op,invoke=strat,return=end", lines("op,start,end"), `-:1: there is no column "strat"; did you mean "start"? (mapping invoke=strat)`},
-	{"f=f,invoke=i,return=r,outcome=o", lines("f,i,r,o", "inc,1,2,maybe"), "-:2:9: maybe is not an outcome; map it with ok= if the store answered, refused= if its answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked (mapping outcome=o)"},
+	{"f=f,invoke=i,return=r,outcome=o", lines("f,i,r,o", "inc,1,2,maybe"), "-:2:9: the status maybe has no meaning yet; map it with ok= if the store answered, refused= if its answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked (mapping outcome=o)"},
 	{"f=f,invoke=i,return=r,outcome=o", lines("f,i,r,o", "inc,1,,ok"), "-:2: the operation is ok, but has no return time (mapping return=r)"},
 	{"f=f,invoke=i,return=r", lines("f,i,r", ",1,2"), "-:2: the row names no operation; if such rows are other messages of the log, leave them out with an empty skip= in the mapping (mapping f=f)"},
 	{"f=f,invoke=i,return=r", lines("f,i,r", "inc,,2"), "-:2: the operation has no invoke time; if such rows are not operations, leave them out by their " +
@@ -203,7 +203,7 @@ var tableRefusals = []struct{ mapping, text, want string }{
 		"-:2: the operation returns at 100 ns, before its call, as do most operations; if the column is a latency, map it with took=. Only if the clock stepped back, set --clock-error to the size of that step; it hides violations that are shorter (mapping return=lat)"},
 	{"f=a.f,invoke=i,return=r,key=a.key", lines(`{"a":{"f":"put","k":1},"i":1,"r":2}`), `-:1: no row has "a.key" (mapping key=a.key); did you mean "a.k"?`},
 	{"f=f,invoke=i,return=r,out=o", lines("f,i,r,o", "get,1,2,NULL"),
-		"-:2:9: NULL was returned but never written; add nil=NULL to the mapping if it means null, or nil=null if it is a string (mapping out=o)"},
+		"-:2:9: NULL was returned but never written; add nil=NULL to the mapping if it means that nothing was found, or nil=null if it is a value (mapping out=o)"},
 	{"process=p,f=f,type=t,time=w", lines("p,f,t,w", "1,inc,call,"), "-:2: the event has no time (mapping time=w)"},
 	{"f=op,invoke=s,return=e", lines("Load of Monday,,", ",,", "o,s,e", "inc,1,2"), `-:3: there is no column "op"; did you mean "o"? (mapping f=op)`},
 	{"f=a,invoke=t,return=t", "", "invoke and return name the same column; if rows have one time and a latency, use took="},

@@ -171,10 +171,10 @@ func (r *tableReader) unmappedStatus(row *tableRow) error {
 		return err
 	}
 	if r.m.meaningOf(c.text) != "" {
-		return r.fail(c, "outcome", "%s is not an outcome; add it to ok= if it is the store's answer about the key, "+
-			"so that it is checked", orNone(c.text))
+		return r.fail(c, "outcome", "the status %s has no meaning yet; add it to ok= if it is the store's answer about "+
+			"the key, so that it is checked", orNone(c.text))
 	}
-	return r.fail(c, "outcome", "%s is not an outcome; map it with ok= if the store answered, refused= if its answer was "+
-		"no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
+	return r.fail(c, "outcome", "the status %s has no meaning yet; map it with ok= if the store answered, refused= if its "+
+		"answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
 		orNone(c.text))
 }

@@ -195,7 +195,8 @@ func (r *tableReader) checkNulls() error {
 				return r.fail(r.nulls[text], "out", "%s was returned but never written; add nil=%s to the mapping "+
 					"if it means that there was no row", text, text)
 			}
-			return r.fail(r.nulls[text], "out", "%s was returned but never written; add nil=%s to the mapping if it means null, or nil=null if it is a string", text, text)
+			return r.fail(r.nulls[text], "out", "%s was returned but never written; add nil=%s to the mapping "+
+				"if it means that nothing was found, or nil=null if it is a value", text, text)
 		}
 	}
 	return nil

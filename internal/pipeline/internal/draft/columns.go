@@ -65,11 +65,14 @@ func (d *Draft) isInside(name, outer string) bool {
 }
 
 // standsForItself reports whether a column is taken as a whole. Otherwise it is an object, whose fields stand for it.
-// A value is always whole, but an input, for one, may hold the operation and its key too.
+// A value is always whole, but a request may hold the operation and its key too, and a response its status.
 func (d *Draft) standsForItself(column string) bool {
 	fields := algo.Filter(d.sample.Columns, func(field string) bool { return d.isInside(field, column) })
-	describesCall := func(field string) bool { return slices.Contains([]string{"f", "key", "value"}, roleOf(field)) }
 	role := roleOf(column)
+	describesCall := func(field string) bool {
+		own := roleOf(field)
+		return slices.Contains([]string{"f", "key", "value"}, own) || role == "out" && own == "outcome"
+	}
 	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
 		role != "" && !slices.ContainsFunc(fields, describesCall)
 }
@@ -226,8 +229,8 @@ func (d *Draft) askAboutColumns(columns []string) {
 		_, unit := cutUnit(column)
 		switch mayBeTime := slices.Contains(answers, "took") && !d.mapping.Has("unit"); {
 		case mayFail >= 0 && rows[0].Cell(column).Kind() != history.KindBool:
-			about += fmt.Sprintf(" (as a status, %s means that the call had no effect; if it may have had one, add info=%s)",
-				texts[mayFail], logtext.Escape(texts[mayFail]))
+			about += fmt.Sprintf(" (if it is the status, list each word under ok=, fail= or info=; "+
+				"use info=%s if such a call may have had an effect)", logtext.Escape(texts[mayFail]))
 		case mayBeTime && unit != "":
 			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%s)", unit)
 		case mayBeTime && isFraction(rows[0].Text(column)):
@@ -236,6 +239,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 			about += fmt.Sprintf(" (its elements are columns too, as in key=%s.0)", logtext.Escape(column))
 		}
 		d.ask(question{hole: importers.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
+		d.openColumns = append(d.openColumns, column)
 		d.isTooOpen = true
 	}
 }

@@ -34,6 +34,8 @@ type Draft struct {
 	parts     []string // the assignments that are settled
 	mapping   *importers.Mapping
 	questions []question
+	// openColumns are those whose role is a question.
+	openColumns []string
 	// wasComplete says that the user's mapping could run. The user may have dropped some holes from it on purpose.
 	wasComplete bool
 	// isTooOpen says that some question is about the role of a column or the name of an operation.

@@ -119,29 +119,48 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	}
 }
 
-// askAboutMisses asks about the results of reads that may be a way to say that nothing was found.
+// askAboutMisses asks about the results of reads that may be a way to say that nothing was found. A column whose role is
+// open may have such results too, and to ask now saves the user a command.
 func (d *Draft) askAboutMisses() {
+	if d.mapping.Has("found") {
+		return
+	}
+	readsFill := func(column string) bool { return slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads) }
+	hasResult := func(r importers.SampleRow) bool { return d.onlyReads(r) && d.text(r, "out") != "" }
+	areResultsElsewhere := !slices.ContainsFunc(d.sample.Rows, hasResult) && slices.ContainsFunc(d.openColumns, readsFill)
 	for _, r := range d.sample.Rows {
 		f := d.operationOf(r)
-		out := d.mapping.Columns("out", f)
 		status := d.statusOf(r)
-		isAnswered := d.mapping.Meaning(f, status) == "ok" || status == "" && d.hasReturned(r)
-		if len(out) != 1 || !isAnswered || d.mapping.Has("found") {
+		isAnswered := d.mapping.Meaning(f, status) == "ok" || status == "" && d.hasReturned(r) && d.text(r, "error") == ""
+		if !isAnswered || f != "" && !d.onlyReads(r) {
 			continue
 		}
-		result := r.Text(out[0])
-		word := history.WordOfText(result)
-		isWordForNothing := word == history.WordNull || word == history.WordNotFound && result != "404"
-		mayBeMiss := d.onlyReads(r) && r.Cell(out[0]) == history.Absent || isWordForNothing && (d.onlyReads(r) || f == "")
-		if mayBeMiss && d.mapping.Meaning(f, result) != "nil" {
-			about := "a result"
-			if result == "" {
-				about = "an empty result"
+		ask := func(result, about string) {
+			if d.mapping.Meaning(f, result) != "nil" {
+				d.askWhether("nil", logtext.Escape(result), fmt.Sprintf("%s on %s. If it means that nothing was found",
+					phrase.JoinNonEmpty(" of ", about, example(f)), d.place(r)))
 			}
-			d.askWhether("nil", logtext.Escape(result), fmt.Sprintf("%s on %s. If it means that nothing was found",
-				phrase.JoinNonEmpty(" of ", about, example(f)), d.place(r)))
+		}
+		out := d.mapping.Columns("out", f)
+		switch {
+		case len(out) == 1 && isWordForNothing(r.Text(out[0])):
+			ask(r.Text(out[0]), "a result")
+		case len(out) == 1 && r.Cell(out[0]) == history.Absent && f != "" && !areResultsElsewhere:
+			ask("", "an empty result")
+		case len(out) == 0 || areResultsElsewhere:
+			for _, column := range d.openColumns {
+				if r.Cell(column) != history.Null && history.WordOfText(r.Text(column)) == history.WordNull {
+					ask(r.Text(column), "a cell")
+				}
+			}
 		}
 	}
+}
+
+// isWordForNothing reports whether a result may say that a read found nothing. 404 is more likely to be a value.
+func isWordForNothing(result string) bool {
+	word := history.WordOfText(result)
+	return word == history.WordNull || word == history.WordNotFound && result != "404"
 }
 
 // onlyReads reports whether the name of a row's operation says that it returns what it has found.

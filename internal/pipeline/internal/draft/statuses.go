@@ -45,6 +45,7 @@ func (d *Draft) askAboutStatuses() {
 		isLeftOut := d.lacksOperation(r) || f != "" && d.mapping.Operation(f) == ""
 		return (d.statusOf(r) != "" || isExpected) && !isLeftOut && d.mapping.Meaning(f, d.statusOf(r)) == ""
 	}
+	stated, _ := d.given.Mapping()
 	filled := map[string][]string{}
 	asked := 0
 	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasStatus), d.statusOf) {
@@ -52,8 +53,11 @@ func (d *Draft) askAboutStatuses() {
 		hasSecret := redact.Recorded(status) != status
 		isError := slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "error") == status })
 		isBeyondStar := status == "" || importers.DefaultMeaning(status) != "" // a * would not stand for it
-		switch meaning := meaningOf(status); {
-		case meaning != "" && !hasSecret && !(isError && meaning == "ok"):
+		meaning := meaningOf(status)
+		// The user's own words for a meaning replace the default ones.
+		isSelfEvident := meaning != "" && !(isError && meaning == "ok") && !(d.wasComplete && stated.Has(meaning))
+		switch {
+		case isSelfEvident && !hasSecret:
 			filled[meaning] = append(filled[meaning], logtext.Escape(status))
 		case !hasSecret && (asked < maxAlike || isBeyondStar):
 			asked++
