@@ -15,6 +15,7 @@ import (
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
 func (d *document) order(v *history.View, r *order.Rules) error {
+	d = d.withStarts(v, r)
 	if d.design.hasOneLog {
 		return d.addParts(v, r)
 	}
@@ -177,6 +178,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	source := n.sourceOf(d.label("order_by"), c)
 	if d.design.reads == readsExact {
 		source.Positions = n.exactPositions(p, c)
+	}
+	if d.hasStarts {
+		source.Starts = n.startsOf(p, c, r)
 	}
 	r.Hard = append(r.Hard, source)
 	return withReads

@@ -11,9 +11,11 @@ func commitOrder() builtin {
 Record it as the hint commit_ts. A read-only transaction reports the timestamp of its
 snapshot, and comes after the commits with that timestamp. Any number that orders
 commits will do, such as a time, an LSN or a revision, as the store prints it.
+If the store also tells when a transaction took its snapshot, record that as start_ts.
+The transaction must then have read exactly the commits up to that timestamp.
 PostgreSQL has no timestamp of a snapshot. Let a read-only transaction select
 clock_timestamp() after its last read, and state reads=at-most.`
-	return numberedBy("commit-order", doc, []string{"commit_ts"}, document{
+	return numberedBy("commit-order", doc, []string{"commit_ts", startHint}, document{
 		allKeys: true,
 		orderBy: tupleLine(WriteBeforeRead, "commit_ts"),
 

@@ -91,6 +91,8 @@ type Source struct {
 	PerKey, CrossKey bool
 	// Positions is set if the relation also says what each read saw.
 	Positions *Positions
+	// Starts is set if the hints also say when each transaction took its snapshot.
+	Starts *Starts
 	// NamesSources strengthens SeenBy: a write that the relation puts before such a read is the very one that it saw.
 	NamesSources bool
 

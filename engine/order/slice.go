@@ -45,6 +45,7 @@ func sliceAll(sources []Source, keep []int32) []Source {
 		out[i] = s
 		out[i].function = nil // it takes the positions of the whole
 		out[i].Positions = s.Positions.slice(keep)
+		out[i].Starts = s.Starts.slice(keep)
 		if s.seenBy != nil {
 			out[i] = out[i].SeenBy(func(op int32) bool { return (*s.seenBy)(keep[op]) })
 		}

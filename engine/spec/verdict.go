@@ -243,6 +243,8 @@ type Proof struct {
 	// Dependencies says that the violation lies in the dependencies between
 	// transactions, and Arithmetic that Ops read numbers which do not add up.
 	Dependencies, Arithmetic bool
+	// Starters are those of Ops that cannot all have read the snapshots at their start timestamps.
+	Starters []int32
 	// Finding is set if the decider has named the violation itself.
 	Finding *Finding
 }
@@ -263,6 +265,7 @@ func (p *Proof) Translate(to func(x int32) int32) {
 	t.edges(p.Cycle)
 	t.edges(p.Hinted)
 	t.list(p.Ops)
+	t.list(p.Starters)
 	for i, s := range p.Steps {
 		p.Steps[i] = Step{From: t.of(s.From), To: t.of(s.To), Why: s.Why, Read: t.of(s.Read), After: t.of(s.After)}
 	}

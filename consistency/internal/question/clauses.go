@@ -63,7 +63,7 @@ var clauses []*clause
 
 // Some tests ask further questions, so as an initializer of the variable the table would refer to itself.
 func init() {
-	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions(), []*clause{readsClause(), positionsClause()})
+	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions(), []*clause{readsClause(), positionsClause(), startsClause()})
 }
 
 func aboutOrder() []*clause {

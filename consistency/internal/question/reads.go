@@ -148,7 +148,7 @@ func (q *Question) testReadsInCommitOrder(b budget.Budget, e *evidence) error {
 	}
 	why := "level " + q.Level.Name + " does not give a transaction one snapshot, and some read-only transaction " +
 		"may not have seen just the commits before it"
-	return readsNotHeld(why, "To check that, choose transactional-prefix or a stronger level")
+	return readsNotHeld(why, chooseSnapshots)
 }
 
 // testDirtyReads is for read-uncommitted, the one level at which even a transaction that writes may have seen a later

@@ -62,7 +62,7 @@ func (c *checker) byTransactions() (plan.Outcome, error) {
 	}
 	o := c.runIsolationChecker(p, !c.opts.Mute)
 	if o.Kind == spec.Consistent {
-		return c.withSharedSnapshots(o), nil
+		return c.withStarts(p, c.withSharedSnapshots(o)), nil
 	}
 	if !slices.ContainsFunc(c.rules.Hard, order.IsExpiry) {
 		return o, nil
@@ -91,7 +91,10 @@ func (c *checker) runIsolationChecker(p txn.Problem, explain bool) plan.Outcome 
 	if explain {
 		p.OnFracture = c.warnOfFracture
 	}
-	part := p.Decide(explain)
+	return c.outcomeOfIsolationChecker(p.Decide(explain))
+}
+
+func (c *checker) outcomeOfIsolationChecker(part spec.Part) plan.Outcome {
 	part.Engine = "transactions"
 	switch {
 	case part.Kind != spec.Unknown:

@@ -51,15 +51,8 @@ func (p Problem) confirm(commits []int32) error {
 			return p.confirmCommitted(commits, table)
 		}
 	}
-	cells := make([]timeline, len(p.Uses.Key))
 	snapshots := make([]int32, len(commits))
-	for i, initial := range p.Uses.Initial {
-		elems, _ := initial.Elems()
-		cells[i] = timeline{elems: slices.Clip(elems), numbers: p.Uses.Numbers}
-		cells[i].versions = []cellVersion{{place: -1, size: len(elems), value: cells[i].normalize(initial)}}
-	}
-	// The table counts its work in the new int64, which nothing here reads.
-	c := &confirmation{problem: p, commits: commits, cells: cells, table: rows.NewTable(p.Uses, new(int64))}
+	c := p.newConfirmation(commits)
 	for at, x := range commits {
 		p.Budget.Check()
 		snapshots[at] = c.commit(int32(at))
@@ -129,19 +122,29 @@ type confirmation struct {
 	scans []int
 }
 
-// commit performs the transaction at a place. It returns the latest snapshot that explains its
-// reads, or -1 if the level allows none.
-func (c *confirmation) commit(place int32) (snapshot int32) {
+// newConfirmation returns a replay that has performed none of the commits yet.
+func (p Problem) newConfirmation(commits []int32) *confirmation {
+	cells := make([]timeline, len(p.Uses.Key))
+	for i, initial := range p.Uses.Initial {
+		elems, _ := initial.Elems()
+		cells[i] = timeline{elems: slices.Clip(elems), numbers: p.Uses.Numbers}
+		cells[i].versions = []cellVersion{{place: -1, size: len(elems), value: cells[i].normalize(initial)}}
+	}
+	// The table counts its work in the new int64, which nothing here reads.
+	return &confirmation{problem: p, commits: commits, cells: cells, table: rows.NewTable(p.Uses, new(int64))}
+}
+
+// perform applies the updates of the transaction at a place, and collects its reads, misses and scans. It returns the
+// oldest snapshot that its updates allow. isPossible is false if no table gives one of its scans its rows.
+func (c *confirmation) perform(place int32) (oldest int32, isPossible bool) {
 	steps := c.problem.Uses.Steps[c.commits[place]]
-	// oldest is the oldest snapshot that the level allows.
-	oldest := int32(0)
 	c.reads = c.reads[:0]
 	c.misses = c.misses[:0]
 	c.scans = c.scans[:0]
 	for i := range steps {
 		switch s := &steps[i]; {
 		case s.Kind == spec.CellScan && c.problem.Uses.ScanOf(s).Fault != "":
-			return -1
+			return 0, false
 		case s.Kind == spec.CellScan:
 			scan := c.problem.Uses.ScanOf(s)
 			// These are the rows that match now, other than those that the scan returned.
@@ -160,6 +163,17 @@ func (c *confirmation) commit(place int32) (snapshot int32) {
 			}
 			c.table.Set(s.Cell, s.Value)
 		}
+	}
+	return oldest, true
+}
+
+// commit performs the transaction at a place. It returns the latest snapshot that explains its
+// reads, or -1 if the level allows none.
+func (c *confirmation) commit(place int32) (snapshot int32) {
+	// oldest is the oldest snapshot that the level allows.
+	oldest, isPossible := c.perform(place)
+	if !isPossible {
+		return -1
 	}
 	if c.problem.Strength >= Repeatable {
 		oldest = place

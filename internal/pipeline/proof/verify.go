@@ -84,6 +84,7 @@ type verifier struct {
 	ignoresHintsOfRefusals, usesEarlierHints bool
 	hasCheckedAgain                          bool // see repeatCheck
 	skipsPairs                               bool // see order.Rules.SkipsPairs
+	hasStarts                                bool // see order.Starts
 	// hasEarlierRewrites says that the proof takes some rewrites for reads; see withRewritesAsChecked.
 	hasEarlierRewrites bool
 }
@@ -130,6 +131,11 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err == nil && r.Answer == verify.Accepted && p.Verdict == spec.Consistent.String() && !v.hasCheckedAgain &&
 		v.skipsHints() && !v.showsAllHints(ctx, path) {
 		r.Unshown = "all that the hints say"
+	}
+	// The verifier knows no start timestamps. They may break a pass that it accepts, or prove a violation that it does not.
+	isViolation := p.Verdict == spec.Violation.String()
+	if err == nil && v.hasStarts && !v.hasCheckedAgain && !r.DigestDiffers && (r.Answer == verify.Accepted) != isViolation {
+		r.Unshown = "start timestamps"
 	}
 	if err == nil && r.Answer == verify.Accepted && v.hasEarlierRewrites && !v.hasCheckedAgain {
 		r.Notes = append(r.Notes, "the proof is from a release that took a write which kept the value for a read")
@@ -393,6 +399,7 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	if v.proof.Verdict == spec.Violation.String() {
 		rules.Findings = slices.DeleteFunc(rules.Findings, func(f order.Finding) bool { return f.Anomaly != "" })
 	}
+	v.hasStarts = rules.Starts() != nil
 	v.proof.Positions = nil
 	for i := range rules.Hard {
 		if rules.Hard[i].Positions != nil {

@@ -17,9 +17,12 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// WrongPosition tells of a session that went back, or of two reads that differ at one position. It returns nil if the
-// proof is about something else.
+// WrongPosition tells of a session that went back, of two reads that differ at one position, or of a transaction that
+// does not fit its start timestamp. It returns nil if the proof is about something else.
 func WrongPosition(e *cores.Explorer) *story.Story {
+	if e.Proof.Starters != nil {
+		return wrongSnapshots(e)
+	}
 	isProof := func(f order.Finding) bool { return f.Anomaly != "" && slices.Equal(f.Ops, e.Proof.Ops) }
 	i := slices.IndexFunc(e.Findings, isProof)
 	if e.Proof.Kind != spec.ProofHints || i < 0 {

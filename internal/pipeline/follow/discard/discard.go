@@ -80,6 +80,9 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 			return nil
 		}
 	}
+	if rules.Starts() != nil { // a snapshot may be older than any cut
+		return nil
+	}
 	for i := range oracles {
 		if log := logOf(&oracles[i], s.View); log != nil {
 			w.Log = log

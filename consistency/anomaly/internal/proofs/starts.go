@@ -1,0 +1,58 @@
+package proofs
+
+// This file explains a transaction that did not read the snapshot at its start timestamp.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// wrongSnapshots tells a proof that has Starters.
+func wrongSnapshots(e *cores.Explorer) *story.Story {
+	starts := (&order.Rules{Hard: e.Hard}).Starts()
+	ops := algo.SortedFunc(e.Proof.Ops, e.ByCall)
+	e.WidenUntilViolation(e.Proof.Ops)
+	s := story.New(e, e.Proof.Finding.Name, e.Proof.Starters[0], ops...)
+	say := func(format string, args ...any) { s.Context = append(s.Context, fmt.Sprintf(format, args...)) }
+	for _, reader := range e.Proof.Starters {
+		say("%s has %s, so it must see exactly the commits up to then.", s.Ref(reader), starts.DescribeSnapshot(reader))
+		for _, writer := range ops {
+			commit := starts.LatestCommit[writer]
+			if writer == reader || commit == order.OutNever || commit == starts.Snapshot[reader] {
+				continue
+			}
+			verb := "must see"
+			if commit > starts.Snapshot[reader] {
+				verb = "must not see"
+			}
+			say("It %s %s (%s)%s.", verb, s.Ref(writer), starts.DescribeCommit(writer), sharedKeys(e.View, writer, reader))
+		}
+	}
+	for _, x := range ops {
+		if starts.LatestCommit[x] == order.OutNever && starts.EarliestCommit[x] != order.InNever {
+			say("%s has %s, so it did not commit before then.", s.Ref(x), starts.DescribeSnapshot(x))
+		}
+	}
+	s.Conclusion = "No order of the commits fits both that and what was read."
+	return s
+}
+
+// sharedKeys returns a clause that names the keys which one transaction wrote and the other read, or "".
+func sharedKeys(v *history.View, writer, reader int32) string {
+	written, read := v.Effect(writer).OnCells, v.Effect(reader).OnCells
+	if written == nil || read == nil {
+		return ""
+	}
+	keys := algo.Filter(written.Written, func(key history.Value) bool { return slices.Contains(read.Read, key) })
+	if len(keys) == 0 {
+		return ""
+	}
+	return ", which wrote " + phrase.And(algo.Map(keys, func(key history.Value) string { return "key " + key.Label() }))
+}

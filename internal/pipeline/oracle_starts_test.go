@@ -1,0 +1,276 @@
+package pipeline_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+)
+
+// stampedStep is a read ("r"), a write ("w"), an append, or a scan of all keys. value is what it stores, and found what
+// it returns, as JSON.
+type stampedStep struct {
+	verb, key string
+	value     int
+	found     string
+}
+
+// stampedTxn is a transaction with its timestamps. Only a completed one that writes has a commit.
+type stampedTxn struct {
+	steps         []stampedStep
+	start, commit int
+	isPending     bool
+}
+
+func (s stampedStep) writes() bool { return s.verb == "w" || s.verb == "append" }
+func (x stampedTxn) writes() bool  { return slices.ContainsFunc(x.steps, stampedStep.writes) }
+
+// stampedState has the elements of each list, or the one value of each register.
+type stampedState map[string][]int
+
+// run performs the steps on a copy of s, and returns that copy with the result of each step.
+func (s stampedState) run(steps []stampedStep, hasLists bool) (after stampedState, found []string) {
+	after = stampedState{}
+	maps.Copy(after, s)
+	for _, step := range steps {
+		var result any
+		switch held := after[step.key]; {
+		case step.verb == "w":
+			after[step.key] = []int{step.value}
+		case step.verb == "append":
+			after[step.key] = slices.Concat(held, []int{step.value})
+		case step.verb == "scan":
+			rows := [][]any{}
+			for _, key := range slices.Sorted(maps.Keys(after)) {
+				rows = append(rows, []any{key, after[key][0]})
+			}
+			result = rows
+		case hasLists:
+			result = append([]int{}, held...)
+		case held != nil:
+			result = held[0]
+		}
+		text, _ := json.Marshal(result)
+		found = append(found, string(text))
+	}
+	return after, found
+}
+
+// stampedHistory is a few transactions, which all overlap in real time.
+type stampedHistory struct {
+	txns     []stampedTxn
+	hasLists bool
+}
+
+// randomStampedHistory runs a store with snapshots, and then may falsify one start timestamp.
+func randomStampedHistory(rng *rand.Rand) (h stampedHistory) {
+	h.hasLists = rng.IntN(3) == 0
+	verbs := [][]string{{"r", "r", "w"}, {"r", "w", "w", "scan"}}[rng.IntN(2)]
+	values := []int{3, 1000}[rng.IntN(2)]
+	if h.hasLists {
+		verbs = []string{"r", "append"}
+	}
+	states := []stampedState{{}} // after each timestamp
+	for i := range 3 + rng.IntN(4) {
+		now := len(states)
+		x := stampedTxn{start: max(0, now-1-rng.IntN(3)/2), commit: now}
+		for k := range 1 + rng.IntN(3) {
+			step := stampedStep{verb: verbs[rng.IntN(len(verbs))], key: string(rune('a' + rng.IntN(3)))}
+			step.value = 1 + (10*i+k)%values
+			if h.hasLists {
+				step.value = 1 + 10*i + k
+			}
+			x.steps = append(x.steps, step)
+		}
+		_, found := states[x.start].run(x.steps, h.hasLists)
+		for k := range x.steps {
+			x.steps[k].found = found[k]
+		}
+		x.isPending = x.writes() && rng.IntN(5) == 0
+		after, _ := states[now-1].run(x.steps, h.hasLists)
+		if x.isPending && rng.IntN(3) == 0 {
+			after = states[now-1]
+		}
+		states = append(states, after)
+		h.txns = append(h.txns, x)
+	}
+	if x := &h.txns[rng.IntN(len(h.txns))]; rng.IntN(4) > 0 {
+		x.start = rng.IntN(x.commit + 1)
+	}
+	return h
+}
+
+func (h stampedHistory) String() string {
+	model := map[bool]string{false: "rw-register", true: "list-append"}[h.hasLists]
+	lines := []string{fmt.Sprintf(`{"pinyon":"history","version":1,"model":%q}`, model)}
+	for i, x := range h.txns {
+		var in, out []string
+		for _, s := range x.steps {
+			head := fmt.Sprintf(`[%q,%q,`, s.verb, s.key)
+			if s.verb == "scan" {
+				head = `["scan",{},`
+			}
+			if s.writes() {
+				in = append(in, fmt.Sprint(head, s.value, "]"))
+				out = append(out, in[len(in)-1])
+			} else {
+				in = append(in, head+"null]")
+				out = append(out, head+s.found+"]")
+			}
+		}
+		rest := fmt.Sprintf(`"out":[%s],"return":100,"outcome":"ok","hints":{"start_ts":%d`, strings.Join(out, ","), x.start)
+		if x.isPending {
+			rest = fmt.Sprintf(`"outcome":"info","hints":{"start_ts":%d`, x.start)
+		} else if x.writes() {
+			rest += fmt.Sprintf(`,"commit_ts":%d`, x.commit)
+		}
+		lines = append(lines, fmt.Sprintf(`{"process":%d,"f":"txn","in":[%s],"invoke":%[1]d,%[3]s}}`, i, strings.Join(in, ","), rest))
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// isPossible is the reference. It tries every timestamp for each pending transaction, and every order of equal ones.
+func (h stampedHistory) isPossible(level string, writers []stampedTxn, next int) bool {
+	if next == len(h.txns) {
+		return h.fits(level, writers)
+	}
+	x := h.txns[next]
+	if (x.isPending || !x.writes()) && h.isPossible(level, writers, next+1) {
+		return true
+	}
+	earliest, latest := x.commit, x.commit
+	if x.isPending {
+		earliest, latest = x.start, len(h.txns)+1
+	}
+	for x.commit = earliest; x.commit <= latest && x.writes(); x.commit++ {
+		for at := range len(writers) + 1 {
+			with := slices.Insert(slices.Clone(writers), at, x)
+			isSorted := slices.IsSortedFunc(with, func(a, b stampedTxn) int { return a.commit - b.commit })
+			if isSorted && h.isPossible(level, with, next+1) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// fits reports whether each transaction read the commits up to its start, and also a snapshot that the level allows.
+func (h stampedHistory) fits(level string, writers []stampedTxn) bool {
+	states := []stampedState{{}}
+	for _, x := range writers {
+		after, _ := states[len(states)-1].run(x.steps, h.hasLists)
+		states = append(states, after)
+	}
+	readsFrom := func(x stampedTxn, snapshot int) bool {
+		_, found := states[snapshot].run(x.steps, h.hasLists)
+		return x.isPending || slices.EqualFunc(x.steps, found, func(s stampedStep, f string) bool { return s.found == f })
+	}
+	upTo := func(timestamp int) int {
+		return len(slices.DeleteFunc(slices.Clone(writers), func(x stampedTxn) bool { return x.commit > timestamp }))
+	}
+	readsFromAny := func(x stampedTxn, oldest, newest int) bool {
+		for snapshot := oldest; snapshot <= newest; snapshot++ {
+			if readsFrom(x, snapshot) {
+				return true
+			}
+		}
+		return false
+	}
+	for place, x := range writers {
+		oldest := place
+		conflicts := func(s stampedStep) bool {
+			return s.writes() && slices.ContainsFunc(x.steps, func(own stampedStep) bool { return own.writes() && own.key == s.key })
+		}
+		for level == "snapshot-isolation" && oldest > 0 && !slices.ContainsFunc(writers[oldest-1].steps, conflicts) {
+			oldest--
+		}
+		first := upTo(x.start)
+		if x.start == x.commit {
+			first = upTo(x.start - 1)
+		}
+		if !readsFromAny(x, oldest, place) || !readsFromAny(x, first, min(upTo(x.start), place)) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(h.txns, func(x stampedTxn) bool { return !x.writes() && !readsFrom(x, upTo(x.start)) })
+}
+
+func withStartsAt(level string) pinyon.Options {
+	return pinyon.Options{Level: level, Oracles: []string{"commit-order:idle-writes=new,reads=exact,serial-order=same"}}
+}
+
+func TestStartTimestampsAgreeWithAllOrders(t *testing.T) {
+	byStarts, byPendingStarts := 0, 0
+	for seed := range uint64(400) {
+		h := randomStampedHistory(rand.New(rand.NewPCG(seed, 7)))
+		level := []string{"snapshot-isolation", "serializable"}[seed%2]
+		r := checkText(t, withStartsAt(level), h.String())
+		if isPossible := h.isPossible(level, nil, 0); r.Kind == spec.Unknown || isPossible == (r.Kind == spec.Violation) {
+			t.Fatalf("seed %d, %s: the reference says %v, but\n%s\n%s", seed, level, isPossible, r, h)
+		}
+		if strings.Contains(r.String(), "so it must see exactly") {
+			byStarts++
+		}
+		if strings.Contains(r.String(), "so it did not commit before then") {
+			byPendingStarts++
+		}
+	}
+	if byStarts < 5 || byPendingStarts == 0 {
+		t.Errorf("only %d violations needed the start of a transaction that writes, and %d that of a pending one",
+			byStarts, byPendingStarts)
+	}
+}
+
+func TestStartTimestamps(t *testing.T) {
+	history := func(model, found, hints string) string {
+		return fmt.Sprintf(`{"pinyon":"history","version":1,"model":%q}
+{"process":0,"f":"txn","in":[["w","a",1]],"out":[["w","a",1]],"invoke":0,"return":50,"hints":{"start_ts":100,"commit_ts":150}}
+{"process":1,"f":"txn","in":[["r","a",null],["w","c",1]],"out":[["r","a",%s],["w","c",1]],"invoke":40,"return":90,"hints":{%s}}
+{"process":1,"f":"txn","in":[["r","a",null]],"out":[["r","a",1]],"invoke":100,"return":110,"hints":{"start_ts":210,"commit_ts":0}}
+`, model, found, hints)
+	}
+	const missed = `"start_ts":170,"commit_ts":200`
+	for _, c := range []struct{ level, oracle, found, hints, want string }{
+		{"snapshot-isolation", "", "null", `"start_ts":140,"commit_ts":200`, "consistent: snapshot-isolation"},
+		{"snapshot-isolation", "", "null", missed, "up to then. It must see T1 (commit_ts 150), which wrote key a."},
+		{"serializable", "", "1", `"start_ts":140,"commit_ts":200`, "It must not see T1 (commit_ts 150), which wrote key a."},
+		{"serializable", "", "1", `"start_ts":200,"commit_ts":200`, "consistent: serializable"},
+		{"serializable", "", "1", `"start_ts":201,"commit_ts":200`, "start_ts 201, which is after its own commit_ts 200"},
+		{"serializable", "", "1", `"commit_ts":200`, "start_ts is missing from 1 of the transactions that write"},
+		{"read-committed", "", "null", missed, "some transactions were not checked against their start timestamps"},
+		{"snapshot-isolation", ":reads=at-most", "null", missed, "start_ts is used only with reads=exact"},
+	} {
+		text := strings.ReplaceAll(history("rw-register", c.found, c.hints), `"hints"`, `"outcome":"ok","hints"`)
+		if c.oracle != "" {
+			text = strings.Replace(text, `"commit_ts":0`, `"commit_ts":210`, 1)
+		}
+		path := savedAs(t, "h.jsonl", text)
+		r, err := checkFileAllowing(t.Context(), path, pinyon.Options{Level: c.level, Oracles: []string{"commit-order" + c.oracle}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(strings.Fields(r.String()+strings.Join(r.Report.WarningLines(), " ")), " ")
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s, %s: want %q, got %s", c.level, c.hints, c.want, got)
+		}
+		if len(r.Report.WarningLines()) > 0 && r.Kind != spec.Violation {
+			continue
+		}
+		proof, err := r.Proof()
+		if err != nil {
+			t.Fatal(err)
+		}
+		saved, _ := json.Marshal(proof)
+		verified, _, err := pinyon.VerifyFile(t.Context(), path, savedAs(t, "proof.json", string(saved)), pinyon.Options{})
+		if err != nil || verified.Answer != verify.Accepted {
+			t.Errorf("%s, %s: the proof gets %+v, %v", c.level, c.hints, verified, err)
+		}
+	}
+}

@@ -1,0 +1,117 @@
+package oracles
+
+// This file applies the hint start_ts, which says at which timestamp a transaction took its snapshot. A read-only
+// transaction simply stands at that timestamp. One that writes stands at its commit, so its start goes into
+// order.Starts.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+)
+
+const startHint = "start_ts"
+
+// withStarts returns the document for v. If v has start timestamps, it sorts the reads by those.
+func (d *document) withStarts(v *history.View, r *order.Rules) *document {
+	if !d.ordersCommits || v.Hints[startHint] == nil {
+		return d
+	}
+	if d.design.reads != readsExact || d.design.serialOrder == serialDiffers {
+		r.Omit("%s is used only with %s=%s and %s=same", startHint, readsSetting, readsExact, serialOrder)
+		return d
+	}
+	with := *d
+	with.orderBy = new(*d.orderBy)
+	with.orderBy.read = anyParts([]string{startHint})
+	with.orderBy.byKind = true
+	with.hasStarts = true
+	return &with
+}
+
+// timestamp is the commit_ts or the start_ts of an operation.
+type timestamp struct {
+	op      int32
+	isStart bool
+	numbers []int64
+}
+
+// startsOf returns the start timestamps of the transactions, or nil if none that writes has one. p has the places of a
+// document from withStarts, and c their order.
+func (n *numberedView) startsOf(p *places, c *order.Clock, r *order.Rules) *order.Starts {
+	writes := algo.Filter(n.Positions(), func(op int32) bool { return !n.Read[op] })
+	hasStart := func(op int32) bool { return complete(p.o.read, p.columns[1], op) }
+	if !slices.ContainsFunc(writes, hasStart) {
+		return nil
+	}
+	if lacking := algo.Count(writes, func(op int32) bool { return !n.Info[op] && !hasStart(op) }); lacking > 0 {
+		r.Omit("%s is missing from %d of the transactions that write, so their snapshots are not checked", startHint, lacking)
+	}
+	starts := &order.Starts{
+		Snapshot:       slices.Repeat([]int64{order.InNever}, n.N),
+		EarliestCommit: slices.Repeat([]int64{order.InNever}, n.N),
+		LatestCommit:   slices.Repeat([]int64{order.OutNever}, n.N),
+		DescribeCommit: p.describe,
+		DescribeSnapshot: func(op int32) string {
+			if !hasStart(op) {
+				return p.describe(op)
+			}
+			return describeHints(n.View, op, []string{startHint})
+		},
+	}
+	// A commit gets twice the rank of its timestamp. A snapshot gets one more, since it holds the commits of that rank.
+	stamps := n.sortedTimestamps(p)
+	number := int64(0)
+	for i, stamp := range stamps {
+		if i > 0 && !slices.Equal(stamps[i-1].numbers, stamp.numbers) {
+			number += 2
+		}
+		op := stamp.op
+		switch {
+		case !stamp.isStart:
+			starts.EarliestCommit[op] = number
+			starts.LatestCommit[op] = number
+		case !n.Read[op] && starts.LatestCommit[op] == order.OutNever:
+			starts.EarliestCommit[op] = number // it may have no commit_ts, as after a timeout
+		}
+		if stamp.isStart && !n.Info[op] {
+			starts.Snapshot[op] = number + 1
+		}
+	}
+	for _, op := range writes {
+		if c.Out[op] == order.OutNever { // the store's design may make a commit_ts a mere bound
+			starts.LatestCommit[op] = order.OutNever
+		} else if c.In[op] == order.InNever {
+			starts.EarliestCommit[op] = order.InNever
+		}
+		switch snapshot, commit := starts.Snapshot[op], starts.LatestCommit[op]; {
+		case snapshot < commit:
+		case snapshot == commit+1: // no transaction sees its own commit
+			starts.Snapshot[op] = commit
+		default:
+			words := fmt.Sprintf("a transaction has %s, which is after its own %s", starts.DescribeSnapshot(op), p.describe(op))
+			r.Findings = append(r.Findings, order.Finding{Ops: []int32{op}, Words: words})
+		}
+	}
+	return starts
+}
+
+// sortedTimestamps returns the timestamps of all commits and snapshots, in ascending order.
+func (n *numberedView) sortedTimestamps(p *places) (stamps []timestamp) {
+	add := func(op int32, isStart bool, column *history.Column) {
+		stamps = append(stamps, timestamp{op: op, isStart: isStart, numbers: numbers(column, op, new([1]int64))})
+	}
+	for op := range int32(n.N) {
+		if _, columns := p.at(op); p.has(op) {
+			add(op, n.Read[op], columns[0])
+		}
+		if !n.Read[op] && complete(p.o.read, p.columns[1], op) {
+			add(op, true, p.columns[1][0])
+		}
+	}
+	slices.SortStableFunc(stamps, func(a, b timestamp) int { return slices.Compare(a.numbers, b.numbers) })
+	return stamps
+}
