@@ -35,7 +35,7 @@ func FailedWrite(e *cores.Explorer, x int32, value history.Value) *story.Story {
 	s := story.New(e, taxonomy.FailedWrite, x, x)
 	concerns(s, value)
 	op := ShowFailed(s, f)
-	if v := all.View; !v.NoRealTime() && v.Call[f] > v.Ret[e.View.Ops[x]] {
+	if beganAfter(e, all, f, x) {
 		s.Advice = []string{"That write was called only after the read had returned. Did the store start with data (--init)?"}
 	}
 	failure := SayFailure(e.Case, op.At)
@@ -94,12 +94,30 @@ func SayFailure(c *scope.Case, f scope.HistoryIndex) string {
 	return "was recorded as failed"
 }
 
-// findFailed returns the latest failed operation that wrote what x saw, or with
-// which the core is no violation; -1 if there is none.
+// beganAfter reports whether the failed operation f was called only after x had returned.
+func beganAfter(e *cores.Explorer, all *spec.Subject, f, x int32) bool {
+	v := all.View
+	return !v.NoRealTime() && v.Call[f] > v.Ret[e.View.Ops[x]]
+}
+
+// findFailed returns a failed operation that explains what x saw, or -1. It prefers one that x can have seen in real
+// time.
 func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Value) int32 {
-	const tries = 64
 	failed := FailedBefore(e, all, x)
+	later := algo.Filter(failed, func(f int32) bool { return beganAfter(e, all, f, x) })
+	if f := lastThatExplains(e, all, opset.Without(failed, later), x, value); f >= 0 {
+		return f
+	}
+	return lastThatExplains(e, all, later, x, value)
+}
+
+// lastThatExplains returns the last of the failed operations that wrote what x saw, or with which the core is no
+// violation; -1 if there is none.
+func lastThatExplains(e *cores.Explorer, all *spec.Subject, failed []int32, x int32, value history.Value) int32 {
+	const tries = 64
 	switch {
+	case len(failed) == 0:
+		return -1
 	case e.Flaw != nil && e.Flaw.Txn == x && (value != history.Absent || e.ReadsTwice(x)):
 		// Then no core passes with it.
 		return failedSupplier(e, all, failed, e.Flaw)
@@ -117,7 +135,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 		}
 	}
 	ops, inFlight := e.Indexes(e.Core.Ops), e.Indexes(e.Core.InFlight)
-	if len(failed) == 0 || e.Run(subset.Of(all, ops, inFlight), nil).Kind != spec.Violation {
+	if e.Run(subset.Of(all, ops, inFlight), nil).Kind != spec.Violation {
 		return -1
 	}
 	for _, f := range slices.Backward(opset.Last(failed, tries)) {
@@ -128,7 +146,8 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 	return -1
 }
 
-// FailedBefore lists the failed updates of x's key that were called before x returned.
+// FailedBefore lists the failed updates of x's key that were called before x returned. For transactions it lists the
+// later ones too, since most of their levels ignore real time.
 func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.View.Ops[x]
 	return algo.Filter(v.Positions(), func(f int32) bool {

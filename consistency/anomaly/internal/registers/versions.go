@@ -84,7 +84,8 @@ func SameVersion(e *cores.Explorer) *story.Story {
 }
 
 // Overwritten fits an operation x, and an operation u that comes after every write
-// that x can have seen, comes before x, and wrote or saw something else.
+// that x can have seen, comes before x, and wrote or saw something else. A refused
+// compare-and-set has seen something else if it expected the value that x found.
 func Overwritten(e *cores.Explorer) *story.Story {
 	g := newVersions(e)
 	for _, x := range e.Culprits() {
@@ -121,8 +122,7 @@ func Overwritten(e *cores.Explorer) *story.Story {
 // separates x from all its sources.
 func around(e *cores.Explorer, g *versions, u, x int32) (before, after []story.Link) {
 	r := e.Registers
-	differs := e.IsUpdate(u) && !r.Supplies(u, x) || !e.IsUpdate(u) && r.Found[u] >= 0 && !r.Accepts(x, r.Found[u])
-	if u == x || !differs || !e.Certain(u) || e.View.Key[u] != e.View.Key[x] || g.mayShow(r, x, u) {
+	if u == x || !g.differs(e, u, x) || !e.Certain(u) || e.View.Key[u] != e.View.Key[x] || g.mayShow(r, x, u) {
 		return nil, nil
 	}
 	for _, w := range g.from[x] {
@@ -133,6 +133,19 @@ func around(e *cores.Explorer, g *versions, u, x int32) (before, after []story.L
 		before = append(before, p...)
 	}
 	return before, g.Path(u, x)
+}
+
+// differs reports whether x cannot run on the value that u wrote or found.
+func (g *versions) differs(e *cores.Explorer, u, x int32) bool {
+	switch r := e.Registers; {
+	case e.IsUpdate(u):
+		return !r.Supplies(u, x)
+	case r.Found[u] >= 0:
+		return !r.Accepts(x, r.Found[u])
+	default:
+		// If no write can have caused the refusal u, then u is the wrong result, and not x.
+		return r.Found[x] >= 0 && !r.Accepts(u, r.Found[x]) && len(g.from[u]) > 0
+	}
 }
 
 // mayShow reports whether x read a string that ends with an append, and that has the text of the update u earlier. Then
@@ -173,6 +186,9 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 			s.Context = append(s.Context,
 				fmt.Sprintf("%s came after %s, so %s is the later write.", s.Ref(u), s.Ref(old[0]), s.Ref(w)))
 		}
+	}
+	if isRefusal := !e.IsUpdate(u) && e.Registers.Found[u] < 0; isRefusal {
+		sayReplaced(s, u)
 	}
 	if e.Is(x, "listed-name") { // a listing of names shows only that the key exists
 		staleness.NameOldRead(s, after)
@@ -224,6 +240,20 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 		staleness.NoteHintContradiction(s, after)
 	}
 	return s
+}
+
+// sayReplaced adds what a refusal shows: the value that the culprit found later was already gone.
+func sayReplaced(s *story.Story, refusal int32) {
+	var shown string
+	switch value := s.Explorer.Seen(s.Culprit); value {
+	case history.Null:
+		shown = "a value had already been written"
+	case history.Absent:
+		shown = "the older value had already been replaced"
+	default:
+		shown = s.ValueText(value) + " had already been replaced"
+	}
+	s.Context = append(s.Context, fmt.Sprintf("The result of %s shows that %s.", s.Ref(refusal), shown))
 }
 
 // drawnWritesBefore counts the writes of the story that precede x on its key, apart from its sources.

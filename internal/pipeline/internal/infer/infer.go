@@ -170,7 +170,9 @@ func (inf *inference) choose() (models.Entry, error) {
 			return inf.remaining[0], nil
 		}
 	}
-	if err := inf.keepThoseThatDecode(inf.raw); err != nil {
+	if err := inf.keepThoseThatDecode(inf.raw); err != nil && inf.raw.Header.InitialUnknown {
+		return models.Entry{}, inf.whyNoneStartsUnknown()
+	} else if err != nil {
 		return models.Entry{}, fmt.Errorf("%w, and no built-in model fits; %v", ErrNoModel, err)
 	}
 	if !inf.narrow() {
@@ -178,6 +180,19 @@ func (inf *inference) choose() (models.Entry, error) {
 			"(pinyon models NAME describes each)", ErrNoModel, strings.Join(inf.remainingNames(), ", "))
 	}
 	return inf.remaining[0], nil
+}
+
+// whyNoneStartsUnknown returns the error for a history with an unknown initial state that no model accepts. A model
+// that needs a known state refuses before it reads any value, so the choice is repeated with a known state.
+func (inf *inference) whyNoneStartsUnknown() error {
+	known := *inf
+	known.raw = new(*inf.raw)
+	known.raw.Header.InitialUnknown = false
+	model, err := known.choose()
+	if err != nil {
+		return err
+	}
+	return fmt.Errorf("%w, and its operations fit %s, but %v", ErrNoModel, model.Name, inf.tryDecode(model, inf.raw))
 }
 
 // describeOperations lists the names of the operations for an error message.
