@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -32,7 +33,7 @@ type (
 		Cases    []junitCase `xml:"testcase"`
 	}
 	junitCase struct {
-		Class    string       `xml:"classname,attr"`
+		Class    string       `xml:"classname,attr"` // set by nameClasses
 		Name     string       `xml:"name,attr"`
 		Failure  *junitReason `xml:"failure"`
 		Error    *junitReason `xml:"error"`
@@ -59,6 +60,7 @@ func JUnit(w io.Writer, ins []Input) error {
 }
 
 func writeJUnit(w io.Writer, suites []junitSuite) error {
+	nameClasses(suites)
 	d := junitSuites{Suites: suites}
 	for _, s := range suites {
 		d.Tests, d.Failures, d.Errors = d.Tests+s.Tests, d.Failures+s.Failures, d.Errors+s.Errors
@@ -71,11 +73,27 @@ func writeJUnit(w io.Writer, suites []junitSuite) error {
 	return err
 }
 
+// nameClasses gives the cases of each suite a class that is named after it. Of files that differ only in their
+// extensions, the later ones get a number, because GitLab shows only one of the cases with the same class and name.
+func nameClasses(suites []junitSuite) {
+	uses := map[string]int{}
+	for _, s := range suites {
+		class := output.JUnitClass(s.Name)
+		uses[class]++
+		if n := uses[class]; n > 1 {
+			class = fmt.Sprintf("%s (%d)", class, n)
+		}
+		for i := range s.Cases {
+			s.Cases[i].Class = class
+		}
+	}
+}
+
 // suiteOf is one file.
 func suiteOf(in *Input) junitSuite {
 	s := junitSuite{Name: in.Path}
 	if in.Err != nil || in.Verdict == nil {
-		s.add(junitCase{Class: in.Path, Name: "check", Error: &junitReason{Message: fmt.Sprint(in.Err)}})
+		s.add(junitCase{Name: "check", Error: &junitReason{Message: fmt.Sprint(in.Err)}})
 		return s
 	}
 	v, anomalies := in.Verdict, in.anomalies()
@@ -84,7 +102,7 @@ func suiteOf(in *Input) junitSuite {
 			s.add(caseOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
-	whole := junitCase{Class: in.Path, Name: claimOf(v).String() + scopeOf(v), Warnings: strings.Join(in.WarningLines(), "\n")}
+	whole := junitCase{Name: claimOf(v).String() + scopeOf(v), Warnings: strings.Join(in.WarningLines(), "\n")}
 	switch summary := Summary(v); v.Kind {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}
@@ -103,7 +121,7 @@ func suiteOf(in *Input) junitSuite {
 // caseOf is one key.
 func caseOf(in *Input, p *spec.Part, a *anomaly.Anomaly) junitCase {
 	v := in.Verdict
-	c := junitCase{Class: in.Path, Name: claimOfPart(v, p).String() + ", " + name(v, p)}
+	c := junitCase{Name: claimOfPart(v, p).String() + ", " + name(v, p)}
 	switch {
 	case p.Skipped:
 		c.Skipped = &junitReason{Message: "not checked: stopped at the first violation"}
@@ -170,8 +188,8 @@ func (e Expectation) isDefault() bool {
 }
 
 // junitCase returns the test case that says whether e was met. actual is the verdict that was reached.
-func (e Expectation) junitCase(class, actual string) junitCase {
-	c := junitCase{Class: class, Name: "expect " + string(e.Verdict)}
+func (e Expectation) junitCase(actual string) junitCase {
+	c := junitCase{Name: "expect " + string(e.Verdict)}
 	if !e.Met {
 		c.Failure = &junitReason{Message: "expected " + string(e.Verdict) + "; got " + actual}
 	}
@@ -187,7 +205,7 @@ func addExpectation(in *Input, s *junitSuite) {
 		s.passAll()
 	}
 	verdict, _ := in.Outcome()
-	s.add(in.Expectation.junitCase(in.Path, string(verdict)))
+	s.add(in.Expectation.junitCase(string(verdict)))
 }
 
 // withExpectation makes the suites of a sweep pass or fail as s.Expectation says, which is about all runs together.
@@ -201,7 +219,7 @@ func (s *Sweep) withExpectation(suites []junitSuite) []junitSuite {
 		}
 	}
 	whole := junitSuite{Name: "expectation"}
-	whole.add(s.Expectation.junitCase("sweep", s.Summary))
+	whole.add(s.Expectation.junitCase(s.Summary))
 	return append(suites, whole)
 }
 

@@ -185,7 +185,7 @@ func (r *Races) WriteJSON(w io.Writer) error {
 func (r *Races) WriteJUnit(w io.Writer) error {
 	suite := junitSuite{Name: r.Path}
 	for _, p := range r.Pairs {
-		c := junitCase{Class: r.Path, Name: p.Name()}
+		c := junitCase{Name: p.Name()}
 		reason := &junitReason{Message: p.Headline(), Text: strings.Join(p.lines(true), "\n")}
 		switch p.Verdict {
 		case spec.Violation:
@@ -197,7 +197,7 @@ func (r *Races) WriteJUnit(w io.Writer) error {
 		}
 		suite.add(c)
 	}
-	whole := junitCase{Class: r.Path, Name: "no races", Warnings: strings.Join(r.WarningLines(), "\n")}
+	whole := junitCase{Name: "no races", Warnings: strings.Join(r.WarningLines(), "\n")}
 	if verdict := r.Verdict(); verdict != spec.Consistent {
 		whole.fail(OutcomeOf(verdict), &junitReason{Message: r.Summary(), Text: r.Stopped})
 	}

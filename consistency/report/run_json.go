@@ -52,7 +52,7 @@ func addRunCase(in *Input, s *junitSuite) {
 		return
 	}
 	// Class is JUnit's name for the group of a case, here the history's file.
-	c := junitCase{Class: in.Path, Name: "run"}
+	c := junitCase{Name: "run"}
 	verdict, summary := in.Outcome()
 	c.fail(verdict, &junitReason{Message: summary})
 	s.add(c)

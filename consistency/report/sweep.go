@@ -206,7 +206,7 @@ func (s *Sweep) JUnit(w io.Writer) error {
 		// keeps the report from looking like a pass.
 		reason := &junitReason{Message: string(s.Verdict) + ": " + s.Summary, Text: strings.Join(s.Notices, "\n")}
 		whole := junitSuite{Name: "sweep"}
-		whole.add(junitCase{Class: "sweep", Name: "runs", Error: reason})
+		whole.add(junitCase{Name: "runs", Error: reason})
 		suites = append(suites, whole)
 	}
 	return writeJUnit(w, s.withExpectation(suites))
@@ -214,7 +214,7 @@ func (s *Sweep) JUnit(w io.Writer) error {
 
 // junitCase returns the test case of a run, with the explanations of its anomalies.
 func (r *SweepRun) junitCase() junitCase {
-	c := junitCase{Class: r.Cell(), Name: fmt.Sprint("seed ", r.Seed)}
+	c := junitCase{Name: fmt.Sprint("seed ", r.Seed)}
 	if r.Passed() {
 		return c
 	}

@@ -11,12 +11,16 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // Kind is a kind of output.
 type Kind struct {
 	name    string // with its article, for messages
-	pattern string // matches the start of Pinyon's files of this kind. If it has two groups, they must be equal.
+	pattern string // matches the start of Pinyon's files of this kind
+	// agrees, if set, must also accept the two groups of the pattern.
+	agrees func(first, second string) bool
 
 	isPlain   bool // never compressed, because its reader does not expect that
 	isPrivate bool
@@ -32,7 +36,9 @@ var (
 	JUnit = Kind{name: "a JUnit report",
 		pattern: `<\?xml version="1.0" encoding="UTF-8"\?>\s*<testsuites tests="\d+" failures="\d+" errors="\d+">\s*` +
 			`<testsuite name="([^"]*)" tests="\d+" failures="\d+" errors="\d+" skipped="\d+">\s*` +
-			`<testcase classname="([^"]*)" name="[^"]*">`}
+			`<testcase classname="([^"]*)" name="[^"]*">`,
+		// Earlier releases gave the class the very name of the suite.
+		agrees: func(suite, class string) bool { return class == JUnitClass(suite) || class == suite }}
 	Proof = Kind{name: "a proof", pattern: `\{\s*"version": \d+,\s*"digest": "[0-9a-f]{64}",\s*"model": `, isPlain: true}
 
 	// These look like any history, apart from what [Kind.Mark] adds. Only "pinyon convert" writes that comment in EDN.
@@ -51,6 +57,14 @@ var (
 		pattern: `<svg xmlns="[^"]*" width="\d+" height="\d+" viewBox="[ \d]*" font-family="sans-serif" font-size="\d+">\s*` +
 			`<rect width="100%" height="100%" fill="#fff"/>\s*<text x="\d+" y="20" font-size="14">`}
 )
+
+var extension = lazyregexp.New(`([^./\\])\.[A-Za-z]+(\.gz)?$`)
+
+// JUnitClass returns the class of the test cases in a suite, which is often named after a file. The class has neither
+// the file's extension nor any other dot, because Jenkins takes all before the last dot for a package.
+func JUnitClass(suite string) string {
+	return strings.ReplaceAll(extension().ReplaceAllString(suite, "$1"), ".", "_")
+}
 
 // New is the kind of a file that cannot be recognized, and so replaces only an empty one.
 var New = Kind{name: "an empty file", pattern: `\z`}
@@ -119,5 +133,5 @@ func (k Kind) recognizes(file io.ReaderAt, size int64) bool {
 		start, _ = io.ReadAll(io.LimitReader(unpacked, size))
 	}
 	match := regexp.MustCompile(`\A(?:` + k.pattern + `)`).FindSubmatch(start)
-	return len(start) > 0 && match != nil && (len(match) < 3 || bytes.Equal(match[1], match[2]))
+	return len(start) > 0 && match != nil && (k.agrees == nil || k.agrees(string(match[1]), string(match[2])))
 }

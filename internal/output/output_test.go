@@ -67,6 +67,7 @@ func TestOnlyOwnFilesAreReplaced(t *testing.T) {
 	}{
 		{JUnit, "", false},
 		{JUnit, ownJUnit, false},
+		{JUnit, strings.Replace(ownJUnit, `classname="a.jsonl"`, `classname="a"`, 1), false},
 		{JUnit, strings.Replace(ownJUnit, `classname="a.jsonl"`, `classname="tests.cart"`, 1), true},
 		{JUnit, strings.Replace(ownJUnit, `errors="0">`, `errors="0" time="0.1">`, 1), true},
 		{JUnit, "notes\n" + ownJUnit, true},
@@ -206,6 +207,17 @@ func TestAnOutputWithALongHeaderIsReplaced(t *testing.T) {
 	for range 2 {
 		if err := Write("file", Converted, func(w io.Writer) error { _, err := io.WriteString(w, header); return err }); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+func TestAJUnitClassHasNoDot(t *testing.T) {
+	for suite, want := range map[string]string{
+		"a.jsonl": "a", "v1.2/a.b.edn.gz": "v1_2/a_b", "../run": "__/run", "log.1": "log_1", "runs/.hidden": "runs/_hidden",
+		"my.yaml under halves": "my_yaml under halves",
+	} {
+		if got := JUnitClass(suite); got != want {
+			t.Errorf("%s: got %s, want %s", suite, got, want)
 		}
 	}
 }
