@@ -89,21 +89,26 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 			claim.Level = "timeline"
 		}
 	}
-	// Set is the name of the replica set. The router of a sharded cluster has none, but says that it is an
-	// "isdbgrid".
-	s.standalone = roles[0].Set == "" && roles[0].Kind != "isdbgrid"
-	if s.standalone {
-		claim.Level = "regular"
-		a.Notice = func() string {
-			return "a standalone MongoDB shows a write before it is durable, so it is checked only as regular"
-		}
-	}
+	s.noteStandalone(roles[0], claim, &a)
 	claim.FailoverMS = 12000 // servers that the adapter did not start have MongoDB's election timeout, ten seconds
 	a.Touches = fmt.Sprintf("the collection %s in the database %s", s.collection, s.database)
 	a.Removal = fmt.Sprintf("in mongosh, db.getSiblingDB(%q).%s.drop()", s.database, s.collection)
 	a.Create = func(ctx context.Context) error { return s.create(ctx, site.Cluster) }
 	a.Remove = func(ctx context.Context) error { return s.remove(ctx, site.Cluster) }
 	return endpoint.RemovingFirst(a), nil
+}
+
+// noteStandalone weakens the claim if the server that gave this reply has no replica set.
+func (s *store) noteStandalone(reply helloReply, claim *adapter.Claim, a *adapter.Attachment) {
+	// Set is the name of the replica set. The router of a sharded cluster has none, but says that it is an
+	// "isdbgrid".
+	s.standalone = reply.Set == "" && reply.Kind != "isdbgrid"
+	if s.standalone {
+		claim.Level = "regular"
+		a.Notice = func() string {
+			return "a standalone MongoDB shows a write before it is durable, so it is checked only as regular"
+		}
+	}
 }
 
 // checkOneStore returns nil if the endpoints are members of one replica set, routers of one sharded cluster, or one

@@ -28,6 +28,10 @@ const (
 	upsertPrefix = `INSERT INTO {t} (k, v) VALUES ($1, $2) ON DUPLICATE KEY UPDATE v = `
 	// snapshotIsolation is MariaDB's variable, and the option that sets it.
 	snapshotIsolation = "innodb_snapshot_isolation"
+	// multiPrimaryChecks is the variable that MySQL's manual advises for a group with several primaries.
+	multiPrimaryChecks = "group_replication_enforce_update_everywhere_checks"
+	// flushAtCommit is the variable that says whether InnoDB syncs its log before it acknowledges a commit.
+	flushAtCommit = "innodb_flush_log_at_trx_commit"
 )
 
 var dialect = sqlstore.Dialect{
@@ -109,16 +113,23 @@ func (s *store) dial(ctx context.Context, address string) (sqlstore.Conn, error)
 	}
 	conn, err := connect(ctx, config)
 	if err == nil {
-		// With completion_type=CHAIN, each commit would begin a transaction. A server may lack the variable.
-		if _, _, err = conn.Run(ctx, "SET completion_type = 0"); sqlstore.Refused(err) {
-			err = nil
-		} else if err != nil {
+		if err := stopChaining(ctx, conn); err != nil {
 			conn.Close()
 			return nil, err
 		}
 	}
 	// If TLS failed, advise the URL parameter that trusts an issuer, or the one that turns TLS off.
 	return conn, sqlstore.AdviseTLS(err, errors.Is(err, mysql.ErrNoTLS), "cacert", "tls=false")
+}
+
+// stopChaining undoes completion_type=CHAIN, with which each commit would begin a transaction. A server may lack the
+// variable, so a refusal is no error.
+func stopChaining(ctx context.Context, conn sqlstore.Conn) error {
+	_, _, err := conn.Run(ctx, "SET completion_type = 0")
+	if sqlstore.Refused(err) {
+		return nil
+	}
+	return err
 }
 
 // parse parses a URL, whose default port is 3306. TLS is on unless the URL turns it off, or says nothing certain
@@ -147,7 +158,8 @@ var mysqlBuild = regexp.MustCompile(`^(MySQL (Community|Enterprise) Server|Sourc
 // identify asks a server for its product, its replication role and the current database.
 func identify(ctx context.Context, conn sqlstore.Conn) (sqlstore.Server, error) {
 	names := []string{"version", "version_comment", "transaction_isolation", "tx_isolation", snapshotIsolation,
-		"read_only", "innodb_read_only", "wsrep_on", "group_replication_group_name"}
+		"read_only", "innodb_read_only", "wsrep_on", "group_replication_group_name", multiPrimaryChecks,
+		flushAtCommit, "log_bin", "sync_binlog"}
 	// identityVariables, such as server_uuid and port, together tell one running server from another.
 	variables, err := namedValues(ctx, conn, "SHOW VARIABLES", append(names, identityVariables...)...)
 	if err != nil {
@@ -159,11 +171,35 @@ func identify(ctx context.Context, conn sqlstore.Conn) (sqlstore.Server, error) 
 	if err != nil {
 		return sqlstore.Server{}, fmt.Errorf("reading the server's replication state: %w", err)
 	}
+	switch server.ClusterKind {
+	case "": // in a cluster, a commit outlasts a crash at the other nodes
+		noteCrashRisk(variables, &server)
+	case galera:
+		server.CommitsInOneOrder = true
+	case groupReplication:
+		if isSet(variables[multiPrimaryChecks]) {
+			server.RefusesSerializable = "its replication group has " + multiPrimaryChecks
+		}
+	}
 	rows, _, err := conn.Run(ctx, `SELECT DATABASE() AS name`)
 	if len(rows) > 0 {
 		server.Database = rows[0].Text("name")
 	}
 	return server, err
+}
+
+// noteCrashRisk notes in server what a crash can undo under its variables. The claimed level stays, since the server
+// promises it for as long as it runs, and no weaker level allows a commit that is read and then vanishes.
+func noteCrashRisk(variables map[string]string, server *sqlstore.Server) {
+	const consequence = "so a violation across a crash is no fault of the server"
+	switch flush := variables[flushAtCommit]; {
+	case server.Product == sqlstore.Unknown: // it may have these variables only for compatibility
+	case flush == "0" || flush == "2":
+		server.LosesWrites = true
+		server.CrashRisk = "with " + flushAtCommit + "=" + flush + ", a crash can undo acknowledged writes, " + consequence
+	case server.Product != sqlstore.MySQL && !(isSet(variables["log_bin"]) && variables["sync_binlog"] == "1"):
+		server.CrashRisk = "without log_bin and sync_binlog=1, MariaDB shows a commit before it is on disk, " + consequence
+	}
 }
 
 // serverOf recognizes a server's product from its variables. Only of a recognized product is more claimed than the

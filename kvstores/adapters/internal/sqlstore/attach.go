@@ -53,7 +53,13 @@ func (s *Store) Attach(
 	if err != nil {
 		return a, err
 	}
+	if why := s.Server.RefusesSerializable; why != "" && s.isolation == "serializable" &&
+		(s.transactional() || s.workload == "bank") {
+		return a, fmt.Errorf("%s refuses writes at the isolation level serializable, because %s; "+
+			"use --option isolation=repeatable-read", s.Writable[0], why)
+	}
 	s.Name = site.Name
+	claim.LosesWrites = claim.LosesWrites || s.Server.LosesWrites
 	s.setClaimedLevel(claim, len(a.Replicas) > 0)
 	if s.disposable && s.WritesAcrossCluster() {
 		fmt.Fprintf(os.Stderr, "pinyon: clients write at several nodes of %s, whose locks and snapshots cover "+
@@ -68,8 +74,13 @@ func (s *Store) Attach(
 	if len(a.Replicas) > 0 {
 		a.Removal = "on the primary only, " + a.Removal
 	}
-	if s.primaries != nil && cmp.Or(claim.Level, "linearizable") == "linearizable" {
-		a.Notice = s.promotionNotice
+	allowsStaleReplicas := s.primaries != nil && cmp.Or(claim.Level, "linearizable") == "linearizable"
+	a.Notice = func() string {
+		notices := []string{s.Server.CrashRisk}
+		if allowsStaleReplicas {
+			notices = append(notices, s.promotionNotice())
+		}
+		return strings.Join(slices.DeleteFunc(notices, func(text string) bool { return text == "" }), "; ")
 	}
 	primary := site.Addr(s.Writable[0])
 	tableMayExist := false

@@ -55,7 +55,9 @@ func (s *Store) assignRoles(nodes []string, servers []Server) (replicas map[stri
 		// does not inherit their promises.
 		s.Server.ClusterKind = cmp.Or(s.Server.ClusterKind, "a cluster of "+s.Server.Product)
 	}
-	if s.WritesAcrossCluster() && !s.disposable {
+	// A set has many rows. Nodes that show their commits in different orders each have elements that the other lacks.
+	setsMayDiverge := s.workload == "set" && !s.Server.CommitsInOneOrder
+	if s.WritesAcrossCluster() && (!s.disposable || setsMayDiverge) {
 		s.limitClusterWrites()
 	}
 	s.followFailovers(nodes)

@@ -146,3 +146,56 @@ func TestASetIsReadAtThePrimary(t *testing.T) {
 		t.Errorf("the primary got %v, and the replica %v", primary.sent, replica.sent)
 	}
 }
+
+func TestASetIsWrittenAtEveryNodeOnlyIfTheyCommitInOneOrder(t *testing.T) {
+	for _, c := range []struct {
+		workload string
+		oneOrder bool
+		want     string // the writable nodes and the level
+	}{
+		{"set", true, "[n1 n2] timeline"},
+		{"set", false, "[n1] linearizable"},
+		{"register", false, "[n1 n2] timeline"}, // a register is one row
+	} {
+		s, claim := storeOf(t, c.workload, "serializable")
+		s.disposable = true
+		claim.Level = "linearizable"
+		server := Server{Product: MySQL, Database: "d", ClusterKind: "a group", CommitsInOneOrder: c.oneOrder}
+		_, err := attach(t, s, claim, &fake{server: server}, &fake{server: server})
+		if got := fmt.Sprint(s.Writable, " ", claim.Level); err != nil || got != c.want {
+			t.Errorf("%+v: got %s; %v", c, got, err)
+		}
+	}
+}
+
+func TestAServerThatRefusesSerializableWritesGetsAdvice(t *testing.T) {
+	const advice = "n1 refuses writes at the isolation level serializable, because it checks; " +
+		"use --option isolation=repeatable-read"
+	for _, c := range []struct{ workload, isolation, want string }{
+		{"list-append", "serializable", advice},
+		{"bank", "serializable", advice},
+		{"list-append", "repeatable-read", "<nil>"},
+		{"register", "serializable", "<nil>"}, // it begins no transaction
+	} {
+		s, claim := storeOf(t, c.workload, c.isolation)
+		f := &fake{server: Server{Product: MySQL, Database: "d", RefusesSerializable: "it checks"}}
+		if _, err := attach(t, s, claim, f); fmt.Sprint(err) != c.want {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
+func TestWhatACrashCanUndoReachesTheClaimAndTheNotice(t *testing.T) {
+	for _, server := range []Server{{}, {CrashRisk: "early"}, {CrashRisk: "lost", LosesWrites: true}} {
+		s, claim := storeOf(t, "register", "serializable")
+		server.Product = MariaDB
+		server.Database = "d"
+		a, err := attach(t, s, claim, &fake{server: server}, fakeWithRole(endpoint.Role{Replica: true}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if a.Notice() != server.CrashRisk || claim.LosesWrites != server.LosesWrites {
+			t.Errorf("%+v: notice %q, loses writes: %v", server, a.Notice(), claim.LosesWrites)
+		}
+	}
+}

@@ -87,6 +87,14 @@ type Server struct {
 	Role     endpoint.Role
 	// ClusterKind names a cluster, such as Galera, whose nodes isolate only their own transactions. It may be empty.
 	ClusterKind string
+	// CommitsInOneOrder says that all nodes of that cluster show the commits in one order, even those of different rows.
+	CommitsInOneOrder bool
+	// RefusesSerializable, if set, says why no serializable transaction that writes can commit at this server.
+	RefusesSerializable string
+	// CrashRisk, if set, says what a crash can undo under the server's settings. LosesWrites says that this includes
+	// acknowledged writes.
+	CrashRisk   string
+	LosesWrites bool
 	// Hazard, if set, says why a new table at this server would harm the user's replication.
 	Hazard error
 	// LimitLockWait is a statement that keeps a deadlock from stalling the current transaction for long, or "".
@@ -146,7 +154,7 @@ func (s *Store) setClaimedLevel(claim *adapter.Claim, replicas bool) {
 	case s.workload == "bank" && !preventsLostUpdates(level):
 		level = "snapshot-isolation" // transfers lock their rows instead
 	case s.workload != "bank" && !s.transactional() && s.WritesAcrossCluster():
-		level = "timeline" // all nodes apply the writes in one order, but a read may miss another node's latest
+		level = "timeline" // all nodes order a key's writes alike, but a read may miss another node's latest
 		if s.workload != "set" {
 			s.offerOnlyGetAndPut(claim)
 		}
