@@ -147,7 +147,8 @@ const (
 	SoftAfter  = order.SoftAfter  // a probably took effect after b
 )
 
-// Operation is an operation as the function of [NewOracle] or [NewValidity] sees it. The function must not modify it.
+// Operation is an operation as the function of [NewOracle], [NewOrder] or [NewValidity] sees it. The function must not
+// modify it.
 //
 // In and Out are the types of the model. The values of a file are decoded into them as for [RegisterModel]. Use any for
 // a value that the function does not need; from a file, it then holds a [history.Value].
@@ -201,30 +202,37 @@ type Operation[In, Out, Hints any] struct {
 func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, Out, Hints]) Ordering) order.Oracle {
 	names, _ := gomodel.HintNames(reflect.TypeFor[Hints]()) // the check reports the error
 	addOrder := func(v *history.View, rules *order.Rules) error {
-		ops, reader, err := readOperations[In, Out, Hints](v)
-		if err != nil {
-			return err
-		}
-		compareAt := allowingForClocks(v, ops, compare)
-		probe := readOnlyProbe{isOn: v.Read == nil, compare: func(read, other int32) Ordering {
-			return compareAt(read, other, true)
-		}}
-		comparison := order.Comparison{Owner: &compare, Inputs: ops}
-		comparison.Compare = func(a, b int32) Ordering {
-			answer := compareAt(a, b, ops[a].ReadOnly)
-			if probe.isOn && !v.Info[a] {
-				probe.try(a, b, answer)
+		return addComparison(v, rules, &compare, false /* the oracle has a field for that */, rules.Notice)
+	}
+	return order.Oracle{Name: name, Hints: names, Order: order.ByRecordedKeys(addOrder)}
+}
+
+// NewOrder returns the Order of a consistency.Level. It has all the order of base, which is the Order of another level
+// or nil, and the order that compare gives. Explanations cite the latter by its name.
+//
+// compare is as for [NewOracle], but gets the operations of all keys, and transitive takes the place of the oracle's
+// field Transitive. If a completed operation lacks a required hint, a pass is vacuous.
+//
+// Leave real time and the order of each client to base where you can. compare sees only times, which do not tell which
+// of two events at the same instant came first.
+func NewOrder[In, Out, Hints any](name string, base func(*history.View, *order.Rules) error, transitive bool,
+	compare func(a, b Operation[In, Out, Hints]) Ordering) func(*history.View, *order.Rules) error {
+	addOwn := order.ByRecordedKeys(func(v *history.View, rules *order.Rules) error {
+		return addComparison(v, rules, &compare, transitive, rules.Omit)
+	})
+	return func(v *history.View, rules *order.Rules) error {
+		if base != nil {
+			if err := base(v, rules); err != nil {
+				return err
 			}
-			return answer
 		}
-		err = addComparison(v, rules, reader, names, comparison)
-		probe.isOn = false // later calls may be concurrent
-		if probe.matters {
-			rules.Omit("its function depends on ReadOnly, but the model does not say which operations are reads")
+		inherited := len(rules.Hard)
+		err := addOwn(v, rules)
+		for i := inherited; i < len(rules.Hard); i++ {
+			rules.Hard[i].Name = name
 		}
 		return err
 	}
-	return order.Oracle{Name: name, Hints: names, Order: order.ByRecordedKeys(addOrder)}
 }
 
 // allowingForClocks returns a function that compares two of ops, and gives only an answer that holds however wrong the
@@ -298,12 +306,41 @@ func (p *readOnlyProbe) try(a, b int32, answer Ordering) {
 	p.matters = p.compare(a, b) != answer
 }
 
-// addComparison adds to rules the order that c gives to the operations that have the named hints.
-func addComparison(v *history.View, rules *order.Rules, reader *gomodel.OperationReader, hintNames []string,
-	c order.Comparison) error {
+// addComparison adds the order of the function *compare to rules. The pointer identifies the function from one call to
+// the next. sayLacking reports the completed operations that lack their hints.
+func addComparison[In, Out, Hints any](v *history.View, rules *order.Rules,
+	compare *func(a, b Operation[In, Out, Hints]) Ordering, transitive bool, sayLacking func(string, ...any)) error {
+	ops, reader, err := readOperations[In, Out, Hints](v)
+	if err != nil {
+		return err
+	}
+	compareAt := allowingForClocks(v, ops, *compare)
+	probe := readOnlyProbe{isOn: v.Read == nil, compare: func(read, other int32) Ordering {
+		return compareAt(read, other, true)
+	}}
+	c := order.Comparison{Owner: compare, Inputs: ops, Transitive: transitive}
+	c.Compare = func(a, b int32) Ordering {
+		answer := compareAt(a, b, ops[a].ReadOnly)
+		if probe.isOn && !v.Info[a] {
+			probe.try(a, b, answer)
+		}
+		return answer
+	}
+	names, _ := gomodel.HintNames(reflect.TypeFor[Hints]()) // readOperations has reported any error
+	err = rules.AddComparison(withHints(v, c, reader, names, sayLacking))
+	probe.isOn = false // later calls may be concurrent
+	if probe.matters {
+		rules.Omit("its function depends on ReadOnly, but the model does not say which operations are reads")
+	}
+	return err
+}
+
+// withHints limits c to the operations that have the named hints, and makes it cite them.
+func withHints(v *history.View, c order.Comparison, reader *gomodel.OperationReader, hintNames []string,
+	sayLacking func(string, ...any)) order.Comparison {
 	lacking := algo.Count(v.Positions(), func(op int32) bool { return !v.Info[op] && !reader.HasHints(op) })
 	if lacking > 0 {
-		rules.Notice("its hints (%s) are missing on %d of the completed operations, which it does not order",
+		sayLacking("its hints (%s) are missing on %d of the completed operations, which it does not order",
 			strings.Join(hintNames, ", "), lacking)
 	}
 	c.Only = reader.HasHints
@@ -314,7 +351,7 @@ func addComparison(v *history.View, rules *order.Rules, reader *gomodel.Operatio
 		}
 		return reader.HintText(a) + " comes before " + reader.HintText(b)
 	}
-	return rules.AddComparison(c)
+	return c
 }
 
 // NewValidity returns a rule for which reads are legal, to be the Validity of a consistency.Level. Writes follow the

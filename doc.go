@@ -49,8 +49,9 @@
 // [Follow] checks a file as it grows. [Result.Proof] returns evidence for a verdict,
 // which [VerifyFile] checks independently. [RegisterModel], [RegisterLevel] and
 // [RegisterOracle] make your own definitions available by name. An oracle derives the order of
-// operations from hints, which are numbers such as revisions that the store returned. [NewOracle] makes one from
-// a function of two operations, and [NewValidity] makes the rule of a level from a function of the earlier states.
+// operations from hints, which are values such as revisions that the store returned. [NewOracle] makes one from
+// a function of two operations. [NewOrder] does that for the order of a level, and [NewValidity] makes its rule for
+// reads from a function of the earlier states.
 //
 // [StartModelProgram] makes a model of a program in another language. Package pinyon/cmd builds a command
 // that also has your Go definitions.

@@ -309,27 +309,33 @@ func ExampleSequential() {
 }
 
 // forwardAtEachNode lets reads lag by 200 ms, but the reads at one node must not go back, whoever makes them.
-var forwardAtEachNode = consistency.Level{
-	Name: "forward-at-each-node",
-	Order: func(v *history.View, r *order.Rules) error {
-		lagging, _ := consistency.LookupLevel("bounded-staleness:t=200ms")
-		if err := lagging.Order(v, r); err != nil {
-			return err
+func forwardAtEachNode() consistency.Level {
+	lagging, _ := consistency.LookupLevel("bounded-staleness:t=200ms")
+	compare := func(a, b pinyon.Operation[any, any, struct{}]) pinyon.Ordering {
+		readsAtOneNode := a.ReadOnly && b.ReadOnly && a.Node == b.Node
+		switch {
+		case readsAtOneNode && a.Return < b.Call:
+			return pinyon.HardBefore
+		case readsAtOneNode && b.Return < a.Call:
+			return pinyon.HardAfter
 		}
-		isRead := func(op int32) bool { return v.Read[op] }
-		r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isRead, To: isRead, Within: v.Node})...)
-		return nil
-	},
+		return pinyon.Unordered
+	}
+	const transitive = true
+	return consistency.Level{
+		Name:  "forward-at-each-node",
+		Order: pinyon.NewOrder("reads at one node", lagging.Order, transitive, compare),
+	}
 }
 
-func Example_laggingOrder() {
+func ExampleNewOrder() {
 	for _, node := range []string{"near", "far"} {
 		h := &history.Of[call, int]{Ops: []history.Op[call, int]{
 			{Process: 0, F: "write", In: call{write: true, value: 1}, Invoke: 0, Return: 10, Node: "primary"},
 			{Process: 1, F: "read", Out: 1, Invoke: 20, Return: 30, Node: "near"},
 			{Process: 2, F: "read", Out: 0, Invoke: 40, Return: 50, Node: node},
 		}}
-		options := pinyon.Options{Definitions: pinyon.Definitions{Level: forwardAtEachNode}}
+		options := pinyon.Options{Definitions: pinyon.Definitions{Level: forwardAtEachNode()}}
 		result, err := pinyon.Check(context.Background(), h, register, options)
 		fmt.Println(node, result.Kind, err)
 	}

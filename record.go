@@ -111,9 +111,15 @@ func (c Client[In, Out]) Key(key string) Client[In, Out] {
 	return Client[In, Out]{log: c.log, key: key}
 }
 
-// Hint attaches a number that the store returned, such as a revision, to the
-// client's current or latest operation. [Options.Oracles] derive order from hints.
-func (c Client[In, Out]) Hint(name string, value int64) { c.log.Hint(name, value) }
+// Hint attaches a value that the store returned to the client's current or latest operation.
+// [Options.Oracles] derive order from hints. The value may be a number, such as a revision; a string,
+// such as a GTID set; or a slice or map of numbers, such as a vector clock. It is copied at once.
+// A nil value counts as no hint.
+func (c Client[In, Out]) Hint(name string, value any) { c.log.Hint(name, value) }
+
+// SetNode names the node that serves the client's calls from now on, including a call that is running.
+// Explanations show the node, [Options.Staleness] measures the lag of each, and levels and oracles can use it.
+func (c Client[In, Out]) SetNode(name string) { c.log.SetNode(name) }
 
 // Failed marks the error of an operation that certainly had no effect, such as a
 // refused connection. A timeout is not such an error. Failed(nil) is nil.

@@ -430,8 +430,11 @@ func extractModel(o []Options, defaultModel string) (model string, rest []Option
 // user's build compiles almost no code for the user's types.
 type encodingClient struct{ log *recorder.EncodingClient }
 
-// Hint attaches a number, such as a revision, to the current or latest operation; see [Client.Hint].
-func (c encodingClient) Hint(name string, value int64) { c.log.Hint(name, value) }
+// Hint attaches a value, such as a revision, to the current or latest operation; see [Client.Hint].
+func (c encodingClient) Hint(name string, value any) { c.log.Hint(name, value) }
+
+// SetNode names the node that serves the client's calls from now on; see [Client.SetNode].
+func (c encodingClient) SetNode(name string) { c.log.SetNode(name) }
 
 // recordEncoding starts a recording for the built-in model with this name, whose clients, of type C,
 // embed encodingClient. initial is the object's initial value; history.Absent means the model's own.
@@ -447,8 +450,11 @@ func recordEncoding[C ~struct{ encodingClient }](t TB, model string, initial his
 // are converted only when the history is checked, which keeps the cost of a recorded call low.
 type typedClient[K, V any] struct{ log recorder.BuiltinClient[K, V] }
 
-// Hint attaches a number, such as a revision, to the current or latest operation; see [Client.Hint].
-func (c typedClient[K, V]) Hint(name string, value int64) { c.log.Client.Hint(name, value) }
+// Hint attaches a value, such as a revision, to the current or latest operation; see [Client.Hint].
+func (c typedClient[K, V]) Hint(name string, value any) { c.log.Client.Hint(name, value) }
+
+// SetNode names the node that serves the client's calls from now on; see [Client.SetNode].
+func (c typedClient[K, V]) SetNode(name string) { c.log.Client.SetNode(name) }
 
 // noKey is the key type of a model that has a single object, such as a counter.
 type noKey = recorder.NoKey

@@ -45,7 +45,8 @@ func (d *derivation) memoKey() any {
 // manyPairs take about a second. From there on, a notice says how to avoid the work.
 const manyPairs = 50_000_000
 
-const transitiveAdvice = "if its hard order is transitive, set the field Transitive beside it, which spares that"
+const transitiveAdvice = "if its hard order is transitive, set the field Transitive beside it, " +
+	"or that argument of NewOrder, which spares that"
 
 func (d *derivation) startPairTest() {
 	d.random = rand.New(rand.NewPCG(1, 2))

@@ -99,7 +99,6 @@ type opDecoder[In, Out any] struct {
 // decode sets the key, the node, the input and the result of to.
 func (d opDecoder[In, Out]) decode(from *RecordedOp, to *history.Op[In, Out]) error {
 	to.Key = from.Key
-	to.Node = from.Node
 	// ReadCall decodes the input, and stores the operation's name in it if it has a field for that.
 	if err := d.codec.ReadCall(from.F, from.In, &to.In); err != nil {
 		return fmt.Errorf("input of %s: %w", from.F, err)
@@ -132,7 +131,7 @@ func (d opDecoder[In, Out]) decode(from *RecordedOp, to *history.Op[In, Out]) er
 type RecordedOp = history.Op[history.Value, history.Value]
 
 // ConvertOps copies a history, and changes the types of its inputs and results from A and B to C and D. It leaves
-// the key, node, input and result of each operation for convert to set.
+// the key, input and result of each operation for convert to set.
 func ConvertOps[A, B, C, D any](
 	h *history.Of[A, B], convert func(*history.Op[A, B], *history.Op[C, D]) error,
 ) (*history.Of[C, D], error) {
@@ -145,6 +144,7 @@ func ConvertOps[A, B, C, D any](
 			Invoke:  op.Invoke,
 			Return:  op.Return,
 			Outcome: op.Outcome,
+			Node:    op.Node,
 			Error:   op.Error,
 			// Hints are what the store reported about its own order, such as revisions.
 			Hints: op.Hints,

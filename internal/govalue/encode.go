@@ -13,6 +13,7 @@ package govalue
 import (
 	"encoding/hex"
 	"fmt"
+	"math"
 	"reflect"
 	"strconv"
 	"time"
@@ -28,6 +29,7 @@ import (
 type Codec struct {
 	types    map[string]reflect.Type      // the dynamic types of interfaces that have been met, by name
 	pointers map[pointerKey]reflect.Value // the pointers that have been met
+	isPlain  bool                         // see Plain
 }
 
 // pointerKey identifies a pointer by its type and its encoded content.
@@ -60,6 +62,13 @@ func (c *Codec) Encode(p any) (v history.Value, err error) {
 	return v, err
 }
 
+// Plain returns x as a program in another language would record it, which is the form that Codec.Read takes. Unlike
+// Encode, it leaves out the types in interfaces, makes the keys of a map strings, and makes a whole float an integer.
+func Plain(x any) (history.Value, error) {
+	c := Codec{isPlain: true}
+	return c.Encode(&x)
+}
+
 func (c *Codec) encode(v reflect.Value, depth int) history.Value {
 	t := v.Type()
 	depth = deeper(depth)
@@ -76,12 +85,16 @@ func (c *Codec) encode(v reflect.Value, depth int) history.Value {
 		return history.Int(v.Int())
 	case v.CanUint():
 		return must(history.Number(strconv.FormatUint(v.Uint(), 10)))
+	case c.isPlain && v.CanFloat() && v.Float() == math.Trunc(v.Float()) && math.Abs(v.Float()) < 1<<63:
+		return history.Int(int64(v.Float()))
 	case v.CanFloat():
 		return history.ParseLabel(strconv.FormatFloat(v.Float(), 'g', -1, t.Bits())) // NaN and Inf are strings
 	case nilable(t) && v.IsNil():
 		return history.Null
 	case isBytes(t):
 		return encodeString(string(v.Bytes()))
+	case c.isPlain && (v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer):
+		return c.encode(v.Elem(), depth)
 	}
 	var members []history.Member
 	switch v.Kind() {
@@ -111,7 +124,11 @@ func (c *Codec) encode(v reflect.Value, depth int) history.Value {
 		}
 	case reflect.Map:
 		for it := v.MapRange(); it.Next(); {
-			members = append(members, history.Member{Key: c.encode(it.Key(), depth), Value: c.encode(it.Value(), depth)})
+			key := c.encode(it.Key(), depth)
+			if c.isPlain && key.Kind() != history.KindString {
+				key = history.String(key.Label())
+			}
+			members = append(members, history.Member{Key: key, Value: c.encode(it.Value(), depth)})
 		}
 	default:
 		panic(walkError{fmt.Errorf("cannot encode a value of type %v", t)})

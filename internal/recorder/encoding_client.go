@@ -87,7 +87,10 @@ func (c *EncodingClient) Bool(op Op, call func() (bool, error)) (yes bool, err e
 }
 
 // Hint is Client.Hint.
-func (c *EncodingClient) Hint(name string, value int64) { c.log.Hint(name, value) }
+func (c *EncodingClient) Hint(name string, value any) { c.log.Hint(name, value) }
+
+// SetNode is Client.SetNode.
+func (c *EncodingClient) SetNode(name string) { c.log.SetNode(name) }
 
 // markSpuriousRefusals implements Op.Spurious. A call such as TryLock may return false merely because another call
 // was running. If such an operation of h was refused while it overlapped another, it is marked as failed in

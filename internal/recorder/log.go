@@ -72,6 +72,7 @@ type extra struct {
 	// entrySeq is the callSeq of the entry that these fields belong to.
 	entrySeq int32
 	key      string
+	node     string
 	err      error
 	hints    []history.Hint
 }
@@ -106,6 +107,7 @@ type Client[In, Out any] struct {
 	last      *entry[In, Out]
 	lastExtra *extra // of last, or nil
 	running   bool   // last has not returned
+	node      string // to which the client's calls go, or ""
 }
 
 func (l *opLog[In, Out]) newClient(created Site) *Client[In, Out] {
@@ -188,6 +190,9 @@ func (c *Client[In, Out]) begin(key string, in In, at Site) *entry[In, Out] {
 	if key != "" {
 		c.extra().key = key
 	}
+	if c.node != "" {
+		c.extra().node = c.node
+	}
 	return c.last
 }
 
@@ -216,8 +221,25 @@ func (c *Client[In, Out]) end(op *entry[In, Out], out Out, err error) {
 	c.mu.Unlock()
 }
 
+// SetNode names the node of the current operation, if there is one, and of all later ones.
+func (c *Client[In, Out]) SetNode(name string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.node = name
+	if c.running {
+		c.extra().node = name
+	}
+}
+
 // Hint attaches a hint to the current or latest operation.
-func (c *Client[In, Out]) Hint(name string, value int64) { c.hint(name, history.Int(value)) }
+func (c *Client[In, Out]) Hint(name string, value any) {
+	recorded, err := govalue.Plain(value)
+	if err != nil {
+		c.recording.misused("%v cannot record the hint %q: %v; pass a number, a string, a slice or a map", c, name, err)
+		return
+	}
+	c.hint(name, recorded)
+}
 
 // hint sets a hint of the current or latest operation, replacing one with the same name.
 func (c *Client[In, Out]) hint(name string, value history.Value) {
@@ -293,6 +315,7 @@ func (l *opLog[In, Out]) history(ops []loggedOp[In, Out]) *history.Of[In, Out] {
 			Invoke:  op.invoke,
 			Return:  op.ret,
 			Outcome: outcomeOf(op.err),
+			Node:    op.node,
 			Hints:   op.hints,
 		}
 		h.Origins[i] = history.Origin{Seq: op.callSeq, DoneSeq: op.retSeq}
