@@ -213,8 +213,8 @@ func TestAnOutputWithALongHeaderIsReplaced(t *testing.T) {
 
 func TestAJUnitClassHasNoDot(t *testing.T) {
 	for suite, want := range map[string]string{
-		"a.jsonl": "a", "v1.2/a.b.edn.gz": "v1_2/a_b", "../run": "__/run", "log.1": "log_1", "runs/.hidden": "runs/_hidden",
-		"my.yaml under halves": "my_yaml under halves",
+		"a.jsonl": "a", "v1.2/a.b.edn.gz": "v1_2/a_b", "../run": "__/run", "log.1": "log_1",
+		"runs/.hidden": "runs/_hidden", "my.yaml under halves": "my_yaml under halves",
 	} {
 		if got := JUnitClass(suite); got != want {
 			t.Errorf("%s: got %s, want %s", suite, got, want)

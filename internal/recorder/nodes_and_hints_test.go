@@ -118,7 +118,9 @@ func TestVectorClocksAndTextsOrderWrites(t *testing.T) {
 
 // withOrder returns options whose level has the order of base, and puts each operation before the later ones for which
 // areOrdered is true.
-func withOrder[In, Out, Hints any](base string, areOrdered func(a, b pinyon.Operation[In, Out, Hints]) bool) pinyon.Options {
+func withOrder[In, Out, Hints any](
+	base string, areOrdered func(a, b pinyon.Operation[In, Out, Hints]) bool,
+) pinyon.Options {
 	inherited, _ := consistency.LookupLevel(base)
 	compare := func(a, b pinyon.Operation[In, Out, Hints]) pinyon.Ordering {
 		switch {

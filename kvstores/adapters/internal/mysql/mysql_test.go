@@ -113,7 +113,8 @@ func TestSettingsSayWhatACrashCanUndo(t *testing.T) {
 		"version=8.0.11-TiDB " + flushAtCommit + "=0":                "",
 	} {
 		s := identified(t, settings)
-		if !strings.Contains(s.CrashRisk, want) || (s.CrashRisk == "") != (want == "") || s.LosesWrites != (want == lost) {
+		if !strings.Contains(s.CrashRisk, want) || (s.CrashRisk == "") != (want == "") ||
+			s.LosesWrites != (want == lost) {
 			t.Errorf("%s: got %q, loses writes: %v; want %q", settings, s.CrashRisk, s.LosesWrites, want)
 		}
 	}
@@ -128,7 +129,8 @@ func TestWhatEachKindOfClusterPromises(t *testing.T) {
 		multiPrimaryChecks + "=ON":          {},
 	} {
 		s := identified(t, settings)
-		if s.CommitsInOneOrder != want.oneOrder || strings.Contains(s.RefusesSerializable, multiPrimaryChecks) != want.refuses {
+		refuses := strings.Contains(s.RefusesSerializable, multiPrimaryChecks)
+		if s.CommitsInOneOrder != want.oneOrder || refuses != want.refuses {
 			t.Errorf("%s: got %+v", settings, s)
 		}
 	}

@@ -196,9 +196,11 @@ func noteCrashRisk(variables map[string]string, server *sqlstore.Server) {
 	case server.Product == sqlstore.Unknown: // it may have these variables only for compatibility
 	case flush == "0" || flush == "2":
 		server.LosesWrites = true
-		server.CrashRisk = "with " + flushAtCommit + "=" + flush + ", a crash can undo acknowledged writes, " + consequence
+		server.CrashRisk = "with " + flushAtCommit + "=" + flush + ", a crash can undo acknowledged writes, " +
+			consequence
 	case server.Product != sqlstore.MySQL && !(isSet(variables["log_bin"]) && variables["sync_binlog"] == "1"):
-		server.CrashRisk = "without log_bin and sync_binlog=1, MariaDB shows a commit before it is on disk, " + consequence
+		server.CrashRisk = "without log_bin and sync_binlog=1, MariaDB shows a commit before it is on disk, " +
+			consequence
 	}
 }
 
