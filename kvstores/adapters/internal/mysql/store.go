@@ -191,7 +191,7 @@ func identify(ctx context.Context, conn sqlstore.Conn) (sqlstore.Server, error) 
 // noteCrashRisk notes in server what a crash can undo under its variables. The claimed level stays, since the server
 // promises it for as long as it runs, and no weaker level allows a commit that is read and then vanishes.
 func noteCrashRisk(variables map[string]string, server *sqlstore.Server) {
-	const consequence = "so a violation across a crash is no fault of the server"
+	const consequence = "so a restart during the run may explain a violation"
 	switch flush := variables[flushAtCommit]; {
 	case server.Product == sqlstore.Unknown: // it may have these variables only for compatibility
 	case flush == "0" || flush == "2":
