@@ -54,9 +54,7 @@ func Analyses() []Analysis {
 	// Some analyses read the transactions of rw-register or etcd. Their package cannot import this one, so it is
 	// given the decoders. Here a step is one read or write of a transaction, such as ["r", key, null].
 	txns := analysis.TxnSteps{Ops: registerFormat.operationTable, Parse: registerFormat.parse}
-	// The analysis watch looks only at what a transaction writes, so its ranges may be of any revision.
-	etcdTxn := etcdTxnShape(decode.Optional("revision", decode.Position))
-	all := algo.Map(analysis.All(txns, etcdTxn), publicAnalysis)
+	all := algo.Map(analysis.All(txns, etcdTxnShape()), publicAnalysis)
 	algo.SortFunc(all, func(a, b Analysis) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

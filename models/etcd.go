@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -20,22 +21,42 @@ type EtcdIn struct {
 	Lease      history.Value // of lease-grant and lease-revoke
 }
 
-// EtcdOp is one operation of a request: a "range", a "put" or a "delete".
+// EtcdOp is one operation of a request: a "range", a "put" or a "delete". A range or a delete is of the keys from Key
+// up to, but not including, End. As in etcd, an empty End means the one key, and "\x00" all keys from Key on.
 type EtcdOp struct {
 	F               string
 	Key, End, Value history.Value
 	Limit           int64
 	Lease           history.Value
-	KeysOnly        bool // a range whose answer has no values
-	CountOnly       bool // a range whose answer has no keys
+	KeysOnly        bool  // a range whose answer has no values
+	CountOnly       bool  // a range whose answer has no keys
+	Revision        int64 // of a range in a transaction (0: the latest)
+	// SortBy orders a range by "mod_revision", "create_revision" or "version". If it is "", the order is by key.
+	SortBy     string
+	Descending bool
+	// A range returns only the keys whose revisions are within these inclusive bounds. 0 is no bound.
+	MinMod, MaxMod, MinCreate, MaxCreate int64
+	// PrevKV says that a put or a delete asks for what it replaces.
+	PrevKV bool
+	// IgnoreValue and IgnoreLease make a put keep the value or the lease of its key, which must exist.
+	IgnoreValue, IgnoreLease bool
+}
+
+// isOfRange reports whether end, the End of an operation or a comparison, makes it one of a range of keys.
+func isOfRange(end history.Value) bool { return end != history.Absent && end != history.String("") }
+
+// filters reports whether a range has a bound on the revisions of its keys.
+func (o EtcdOp) filters() bool {
+	return o.MinMod != 0 || o.MaxMod != 0 || o.MinCreate != 0 || o.MaxCreate != 0
 }
 
 // EtcdCompare is one comparison of a transaction: Target is "mod_revision",
-// "create_revision", "version" or "value", Op is "=", "!=", "<" or ">".
+// "create_revision", "version", "lease" or "value", Op is "=", "!=", "<" or ">".
 type EtcdCompare struct {
 	Key        history.Value
 	Target, Op string
 	Value      history.Value
+	End        history.Value // as in EtcdOp; the comparison must hold for every key of the range
 }
 
 // EtcdDo is a request that does one thing.
@@ -58,8 +79,9 @@ type EtcdState struct {
 // Etcd is a whole etcd store, empty at the given revision (a new one is at 1).
 // The revision grows by one with each request that changes a key. An output is
 // an object of what the answer held, and only what stands there is compared:
-// revision (of the store after the request; -1 for not known), for range kvs
-// and count, for delete deleted, for txn succeeded and results. A revision or
+// revision (of the store after the request; -1 for not known), for range kvs,
+// count and more, for put prev_kv (null for none), for delete deleted and
+// prev_kvs, for txn succeeded and results. A revision or
 // version of 0 is not known either, except for the revision of a store that
 // starts at 0. A range as of an earlier revision, and a compaction, only need
 // the revision to exist: states do not keep the past. Leases do not expire, and
@@ -93,31 +115,30 @@ func (k EtcdKey) String() string {
 }
 
 func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bool) {
-	t := etcdTxn{EtcdState: s, at: s.Revision + 1}
+	t := etcdTxn{EtcdState: s, before: s}
 	var answer []history.Member
 	switch in.F {
-	case "range":
-		if in.Revision > s.Revision {
-			return s, false
-		}
-		answer, ok = t.all(in, in.Revision == 0 || in.Revision == s.Revision)
-	case "put", "delete", "txn":
-		answer, ok = t.all(in, true)
+	case "range", "put", "delete", "txn":
+		answer, ok = t.all(in, *cmp.Or(out, &history.Absent))
 	case "lease-grant":
-		t.Leases, ok = t.Leases.put(in.Lease, history.True), true
+		// If no client learned the ID, no request can name the lease, so the state need not have it.
+		if in.Lease != history.Absent {
+			t.Leases = t.Leases.put(leaseID(in.Lease), history.True)
+		}
+		answer = []history.Member{field("lease", leaseID(in.Lease))}
+		ok = true
 	case "lease-revoke":
-		t.revoke(in.Lease)
-		ok = s.Leases.has(in.Lease)
+		t.revoke(leaseID(in.Lease))
+		ok = s.Leases.has(leaseID(in.Lease))
 	case "compact":
 		// etcd_compactions.go compares compactions with each other.
 		ok = in.Revision <= s.Revision
 	case "defragment":
-		ok = true
+		// One member answers without asking the others, so its revision may lag.
+		revision, _ := cmp.Or(out, &history.Absent).Get("revision").Int64()
+		return s, revision <= s.Revision
 	default:
 		panic(noSuch("etcd", in.F))
-	}
-	if t.changed {
-		t.Revision = t.at
 	}
 	if !ok || out == nil {
 		return t.EtcdState, ok
@@ -128,7 +149,7 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 // etcdStepFromZero is etcdStep for a store that starts at revision 0, whose answers may really have that revision.
 func etcdStepFromZero(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bool) {
 	next, ok = etcdStep(s, in, out)
-	if out != nil && out.Get("revision") == history.Int(0) {
+	if out != nil && out.Get("revision") == history.Int(0) && in.F != "defragment" {
 		ok = ok && next.Revision == 0
 	}
 	return next, ok
@@ -144,6 +165,9 @@ func fits(recorded history.Value, answer []history.Member) bool {
 	for _, m := range ms {
 		i := slices.IndexFunc(answer, func(a history.Member) bool { return a.Key == m.Key })
 		if i < 0 || m.Value == answer[i].Value || isUnknownNumber(m) {
+			continue
+		}
+		if m.Key == history.String("lease") && leaseID(m.Value) == leaseID(answer[i].Value) {
 			continue
 		}
 		// A stored value is compared whole, also if it is an object.
@@ -179,7 +203,9 @@ func etcdReadOnly(in EtcdIn, out *history.Value) bool {
 	switch in.F {
 	case "range", "compact", "defragment":
 		return true
-	case "lease-grant", "lease-revoke":
+	case "lease-grant":
+		return in.Lease == history.Absent
+	case "lease-revoke":
 		return false
 	case "put", "delete":
 		return in.F == "delete" && out != nil && out.Get("deleted") == history.Int(0)
@@ -225,16 +251,38 @@ func etcdText(in EtcdIn, out *history.Value) string {
 
 // String writes an operation of a request.
 func (o EtcdOp) String() string {
+	text := o.F + " " + o.Key.Label()
 	switch {
+	case o.F == "put" && o.IgnoreValue:
+		text += " keeping its value"
 	case o.F == "put":
-		return "put " + o.Key.Label() + " " + o.Value.Label()
-	case o.F == "range" && o.End != history.String(""):
-		return "range " + o.Key.Label() + " to " + o.End.Label()
+		text += " " + o.Value.Label()
+	case o.F == "range" && o.End != history.String(""), isOfRange(o.End):
+		text += " to " + o.End.Label()
 	}
-	return o.F + " " + o.Key.Label()
+	addIf := func(isSet bool, words string) {
+		if isSet {
+			text += " " + words
+		}
+	}
+	addNumber := func(words string, n int64) { addIf(n != 0, words+" "+strconv.FormatInt(n, 10)) }
+	addIf(o.IgnoreLease, "keeping its lease")
+	addIf(o.PrevKV, "with prev_kv")
+	addIf(o.SortBy != "", "by "+o.SortBy)
+	addIf(o.Descending, "descending")
+	addNumber("min_mod_revision", o.MinMod)
+	addNumber("max_mod_revision", o.MaxMod)
+	addNumber("min_create_revision", o.MinCreate)
+	addNumber("max_create_revision", o.MaxCreate)
+	addNumber("at revision", o.Revision)
+	return text
 }
 
 // String writes a comparison.
 func (c EtcdCompare) String() string {
-	return c.Target + " of " + c.Key.Label() + " " + c.Op + " " + c.Value.Label()
+	keys := c.Key.Label()
+	if isOfRange(c.End) {
+		keys += " to " + c.End.Label()
+	}
+	return c.Target + " of " + keys + " " + c.Op + " " + c.Value.Label()
 }

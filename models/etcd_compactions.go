@@ -10,6 +10,7 @@ package models
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"sort"
 
 	"pinyon/engine/history"
@@ -40,7 +41,7 @@ func addCompactionRule(s *spec.Subject, h *history.Raw) {
 		if len(compactions) == 0 {
 			continue
 		}
-		requests := append(revisionRequests(s, store, "range"), compactions...)
+		requests := slices.Concat(revisionRequests(s, store, "range"), revisionRequests(s, store, "txn"), compactions)
 		c := cmp.Or(repeatedCompaction(compactions), requestBelowCompaction(compactions, requests, clock))
 		if c != nil {
 			conflicts = append(conflicts, c)
@@ -66,14 +67,30 @@ func revisionRequests(s *spec.Subject, ops []int32, f string) (requests []revisi
 		if s.View.Info[x] || s.Verb(x) != f {
 			continue
 		}
-		in, _ := s.NormalForms(x)
-		// The revision 0 stands for the latest, or for one that was not recorded.
-		if revision := decode.Int64(in.Get("revision")); revision > 0 {
-			request := revisionRequest{op: int(s.View.Ops[x]), revision: revision, compacts: f == "compact"}
-			requests = append(requests, request)
+		for _, step := range stepsThatRan(s.NormalForms(x)) {
+			// The revision 0 stands for the latest, or for one that was not recorded.
+			if revision := decode.Int64(step.Get("revision")); revision > 0 {
+				request := revisionRequest{op: int(s.View.Ops[x]), revision: revision, compacts: f == "compact"}
+				requests = append(requests, request)
+			}
 		}
 	}
 	return requests
+}
+
+// stepsThatRan takes the normal forms of a completed request and its answer. For a transaction, it returns the
+// operations of the branch taken, if that is known. Any other request is its own only step.
+func stepsThatRan(in, out history.Value) (steps []history.Value) {
+	comparisons, _ := in.Get("compare").Elems()
+	switch succeeded := out.Get("succeeded"); {
+	case in.Get("then") == history.Absent && in.Get("else") == history.Absent:
+		steps = []history.Value{in}
+	case succeeded == history.False:
+		steps, _ = in.Get("else").Elems()
+	case succeeded == history.True, len(comparisons) == 0:
+		steps, _ = in.Get("then").Elems()
+	}
+	return steps
 }
 
 // repeatedCompaction finds two compactions at one revision. Whichever came second should have failed.

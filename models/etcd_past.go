@@ -15,9 +15,9 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// pastRange is a range that names a revision, with its recorded answer.
+// pastRange is a range that names a revision, with its recorded result. It may be part of a transaction.
 type pastRange struct {
-	in  EtcdIn
+	op  EtcdOp
 	out history.Value
 }
 
@@ -48,7 +48,7 @@ func eraseEtcd(o *decode.ViewOps, start int64) (s *spec.Subject, hasPast bool, e
 			return nil, false, err
 		}
 		if decoded.Known[x] {
-			past.add(pastRange{decoded.In[x], decoded.Out[x]})
+			past.add(decoded.In[x], decoded.Out[x])
 		}
 	}
 	if len(past.ids) == 0 {
@@ -59,36 +59,50 @@ func eraseEtcd(o *decode.ViewOps, start int64) (s *spec.Subject, hasPast bool, e
 	return s, true, err
 }
 
-// add takes any answered request, and keeps it if it is a new range that may be of a past revision.
-func (p *pastRanges) add(r pastRange) {
-	revision := r.in.Revision
-	if r.in.F != "range" || revision < max(p.start, 1) || r.out.Get("revision") == history.Int(revision) {
-		return
+// add takes any answered request, and keeps its new ranges that may be of a past revision. If the answer does not
+// say which branch a transaction took, its results are paired with both.
+func (p *pastRanges) add(in EtcdIn, out history.Value) {
+	branches := []List[EtcdOp]{in.Then, in.Else}
+	switch out.Get("succeeded") {
+	case history.True:
+		branches = branches[:1]
+	case history.False:
+		branches = branches[1:]
 	}
-	if _, known := p.ids[r]; !known {
-		p.ids[r] = history.Int(int64(len(p.ids)))
-		p.byRevision[revision] = append(p.byRevision[revision], r)
+	for _, branch := range branches {
+		for i, op := range in.opsOf(branch) {
+			if op.Revision < max(p.start, 1) || out.Get("revision") == history.Int(op.Revision) {
+				continue
+			}
+			r := pastRange{op, elementAt(in.resultsOf(out), i)}
+			if _, known := p.ids[r]; !known && r.out != history.Absent {
+				p.ids[r] = history.Int(int64(len(p.ids)))
+				p.byRevision[op.Revision] = append(p.byRevision[op.Revision], r)
+			}
+		}
 	}
 }
 
-// idOf returns the id of a request, or Absent if it is none of the ranges.
-func (p *pastRanges) idOf(in EtcdIn, out *history.Value) history.Value {
-	if out == nil {
-		return history.Absent
+// correction finds a range of the request that is wrong about the past of s. It returns the range's revision and the
+// right result, which is Absent if there is no such range.
+func (p *pastRanges) correction(s etcdWithPast, in EtcdIn, out *history.Value) (revision int64, right history.Value) {
+	if out == nil || s.corrections == (Map{}) {
+		return 0, history.Absent
 	}
-	return p.ids[pastRange{in, *out}]
-}
-
-// correction returns the right answer to a request that is wrong about the past of s, or Absent.
-func (p *pastRanges) correction(s etcdWithPast, in EtcdIn, out *history.Value) history.Value {
-	return s.corrections.Get(p.idOf(in, out))
+	ops, _ := s.branch(in)
+	results := in.resultsOf(*out)
+	for i, op := range ops {
+		if right := s.corrections.Get(p.ids[pastRange{op, elementAt(results, i)}]); right != history.Absent {
+			return op.Revision, right
+		}
+	}
+	return 0, history.Absent
 }
 
 // correctionsAfter returns the corrections of s, with those to the ranges at its present revision.
 func (p *pastRanges) correctionsAfter(s etcdWithPast) Map {
-	store := etcdTxn{EtcdState: s.EtcdState}
 	for _, r := range p.byRevision[s.Revision] {
-		if answer, _ := store.all(r.in, true); !fits(r.out, answer) {
+		if answer := s.look(r.op, r.out); !fits(r.out, answer) {
 			right, _ := history.Object(answer...) // the names differ
 			s.corrections = s.corrections.put(p.ids[r], right)
 		}
@@ -99,9 +113,12 @@ func (p *pastRanges) correctionsAfter(s etcdWithPast) Map {
 // cases is etcdCases, with what a range says of its past revision.
 func (p *pastRanges) cases(in EtcdIn, out *history.Value) []spec.Case {
 	cases := etcdCases(in, out)
-	if cases != nil && p.idOf(in, out) != history.Absent {
-		earlier := readOnlyCase(revisionIs("=", in.Revision))
-		etcdListed(&earlier, in.Then.Slice()[0], *out)
+	if cases == nil || out == nil || in.F != "range" {
+		return cases
+	}
+	if op := in.opsOf(in.Then)[0]; p.ids[pastRange{op, *out}] != history.Absent {
+		earlier := readOnlyCase(revisionIs("=", op.Revision))
+		etcdListed(&earlier, op, *out)
 		cases[0].Earlier = &earlier
 	}
 	return cases
@@ -116,16 +133,19 @@ func (p *pastRanges) model() spec.Model[etcdWithPast, EtcdIn, history.Value] {
 		Init:     func() etcdWithPast { return etcdWithPast{EtcdState: plain.Init()} },
 		Describe: func(s etcdWithPast) string { return describeEtcd(s.EtcdState) },
 		Step: func(s etcdWithPast, in EtcdIn, out *history.Value) (etcdWithPast, bool) {
+			if _, right := p.correction(s, in, out); right != history.Absent {
+				return s, false
+			}
 			next, ok := plain.Step(s.EtcdState, in, out)
 			if ok && next.Revision != s.Revision {
 				s.corrections = p.correctionsAfter(s)
 			}
 			s.EtcdState = next
-			return s, ok && p.correction(s, in, out) == history.Absent
+			return s, ok
 		},
 		Why: func(s etcdWithPast, in EtcdIn, out *history.Value) string {
-			if right := p.correction(s, in, out); right != history.Absent {
-				return fmt.Sprintf("at revision %d, the range held %s", in.Revision, right.Label())
+			if revision, right := p.correction(s, in, out); right != history.Absent {
+				return fmt.Sprintf("at revision %d, the range held %s", revision, right.Label())
 			}
 			return ""
 		},

@@ -121,6 +121,9 @@ func TestShapesOfStreamsAndWatches(t *testing.T) {
 		{"watch", `a txn - {"success":` + put + `} {"revision":2}; ` + event, "consistent"},
 		{"watch", `a txn - {"compare":[{"key":"k","version":1}],"then":` + put + `} {"succeeded":"False","revision":2}; ` + event, "violation"},
 		{"watch", `a delete - {"key":"a","range_end":"z"} 2`, "one delete for each key"},
+		{"watch", `a delete - {"key":"a","from_key":true} 2`, "one delete for each key"},
+		{"watch", `a txn - {"then":[{"op":"delete","key":"/","end":"0"}]} {"revision":2}`, "one delete for each key"},
+		{"watch", `a txn - {"then":[{"op":"put","key":"k","ignore_value":true}]} {"revision":2}`, "without ignore_value"},
 		{"watch", `a delete - {"kee":"a"} 2`, "since the operation has no key"},
 		{"watch", `w watch - {"key":"k","revision":2,"resourceVersion":1} []`, "revision or resourceVersion"},
 	})

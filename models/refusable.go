@@ -28,18 +28,23 @@ func lockRefusable(f string, out *history.Value) bool {
 // ownedRefusable is lockRefusable for the locks that know their owner.
 func ownedRefusable(in OwnedIn, out *history.Value) bool { return lockRefusable(in.F, out) }
 
-// etcdRefusable is for a request to etcd. It can be wrong by what it returned, or by naming a revision or a lease
-// that does not exist. Then and Else are the two branches of a transaction; a request without comparisons has only
-// Then.
+// etcdRefusable is for a request to etcd. It can be wrong by what it returned, or by needing a revision, a lease or
+// a key that does not exist. Then and Else are the two branches of a transaction; a request without comparisons has
+// only Then.
 func etcdRefusable(in EtcdIn, out *history.Value) bool {
-	leased := func(op EtcdOp) bool { return op.Lease != history.Absent }
+	needsSomething := func(op EtcdOp) bool {
+		return op.Lease != history.Absent || op.Revision > 0 || op.IgnoreValue || op.IgnoreLease
+	}
 	if in.Revision > 0 || in.F == "lease-revoke" ||
-		slices.ContainsFunc(slices.Concat(in.Then.Slice(), in.Else.Slice()), leased) {
+		slices.ContainsFunc(slices.Concat(in.Then.Slice(), in.Else.Slice()), needsSomething) {
 		return true
 	}
 	if out == nil {
 		return false
 	}
 	fields, _ := out.Members()
-	return slices.ContainsFunc(fields, func(m history.Member) bool { return !isUnknownNumber(m) })
+	return slices.ContainsFunc(fields, func(m history.Member) bool {
+		ofGrant := m.Key == history.String("lease") || m.Key == history.String("ttl") // these fit any state
+		return !isUnknownNumber(m) && !ofGrant
+	})
 }

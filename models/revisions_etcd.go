@@ -10,7 +10,7 @@ package models
 //
 // A request, EtcdIn, has its name F, the Revision that a range or a compaction names (0 for the latest), and the Lease
 // that it grants or revokes. A transaction has comparisons (Compare), each of one Target of a key, such as its version,
-// and the operations of its branches Then and Else. Such an EtcdOp is a put, a delete, or a range from Key up to End.
+// and the operations of its branches Then and Else. Such an EtcdOp is a put, or a delete or range from Key up to End.
 //
 // Whatever is unusual in a request or a result is left out of the conditions. That is safe, because the model's step
 // function confirms every order.
@@ -57,10 +57,12 @@ var etcdFields = map[string]spec.Field{
 func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 	result := *cmp.Or(out, &history.Absent)
 	revision, known := result.Get("revision").Int64()
-	switch lease := (leaseKey{in.Lease}); {
-	case !isWellFormedEtcd(in):
+	switch lease := (leaseKey{leaseID(in.Lease)}); {
+	case !isWellFormedEtcd(in), !isDescribable(in.Then), !isDescribable(in.Else):
 		return nil
-	case in.F == "defragment":
+	case in.F == "defragment": // its revision may lag
+		return []spec.Case{readOnlyCase(revisionIs(">", revision-1))}
+	case in.F == "lease-grant" && in.Lease == history.Absent:
 		cases = []spec.Case{{}} // one case, without conditions or changes
 	case in.F == "compact", in.F == "range" && in.Revision != 0 && in.Revision != revision:
 		cases = []spec.Case{readOnlyCase(revisionIs(">", in.Revision-1))} // that revision must exist by now
@@ -71,7 +73,7 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 		c := spec.Case{
 			If:      []spec.Cond{keyExists(lease, 1)},
 			Changes: []spec.Change{{Key: lease, Delete: true}},
-			Expires: in.Lease,
+			Expires: lease.id,
 		}
 		cases = []spec.Case{c, c}
 		cases[1].Adds = 1
@@ -93,11 +95,47 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 // put with comparisons.
 func isWellFormedEtcd(in EtcdIn) bool {
 	ok := in.Revision >= 0 && (in.F == "txn" || in.Compare.Len() == 0 && in.Then.Len() <= 1) &&
-		(in.F != "lease-revoke" || in.Lease != history.Absent)
+		(in.F != "lease-revoke" || leaseID(in.Lease) != history.Absent)
 	for _, op := range slices.Concat(in.Then.Slice(), in.Else.Slice()) {
 		ok = ok && op.Key.Kind() == history.KindString && (in.F == "txn" || op.F == in.F)
 	}
 	return ok
+}
+
+// isDescribable reports whether a spec.Case can state the effect of a branch. It cannot if a put keeps a value or a
+// lease that it does not name, or if a delete of a range covers an earlier put. etcd refuses most of the latter.
+func isDescribable(branch List[EtcdOp]) bool {
+	var written []string
+	for _, op := range branch.Slice() {
+		covers := func(key string) bool { return spanHas(etcdSpan(op.Key, op.End), key) }
+		switch {
+		case op.IgnoreValue, op.IgnoreLease, op.F == "delete" && isOfRange(op.End) && slices.ContainsFunc(written, covers):
+			return false
+		case op.F == "put":
+			key, _ := op.Key.Str()
+			written = append(written, key)
+		}
+	}
+	return true
+}
+
+// etcdSpan returns the keys of an operation with this Key and End. In etcd, an empty end asks for the one key, and
+// "\x00" for all keys from it on. In a Span, "" is no end.
+func etcdSpan(key, end history.Value) spec.Span {
+	from, _ := key.Str()
+	to, _ := end.Str()
+	switch to {
+	case "":
+		to = from + "\x00"
+	case "\x00":
+		to = ""
+	}
+	return spec.Span{From: from, To: to}
+}
+
+// spanHas reports whether a key is in the range of a span.
+func spanHas(span spec.Span, key string) bool {
+	return span.From <= key && (span.To == "" || key < span.To)
 }
 
 // etcdTxnCases returns the cases of a transaction: the branch "then" if all comparisons hold, and the branch "else"
@@ -126,7 +164,7 @@ func etcdConds(c EtcdCompare) (holds, fails []spec.Cond) {
 	n, isNumber := c.Value.Int64()
 	yes := spec.Cond{Key: key, Field: etcdFields[c.Target], Op: c.Op, N: n}
 	switch {
-	case c.Key.Kind() != history.KindString:
+	case c.Key.Kind() != history.KindString, isOfRange(c.End), c.Target == "lease":
 		return nil, nil
 	case c.Target == "value" && c.Op == "=":
 		yes.Field = spec.FieldValue
@@ -159,84 +197,109 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []history.Value) (c
 	for i, op := range ops.Slice() {
 		key, _ := op.Key.Str()
 		var result history.Value
-		// changed reports whether the earlier write w may affect op: it has the same key, or op reads a range of
-		// keys.
-		changed := func(w spec.Change) bool { return w.Key == key || op.F == "range" && op.End != history.String("") }
+		span := etcdSpan(op.Key, op.End)
+		isInSpan := func(w spec.Change) bool { return spanHas(span, w.Key.(string)) }
 		// Conditions are about the state before the request, so ignore a result that an earlier operation may affect.
-		if i < len(results) && !slices.ContainsFunc(c.Changes, changed) {
-			result = results[i]
+		if len(c.Clears) == 0 && !slices.ContainsFunc(c.Changes, isInSpan) {
+			result = elementAt(results, i)
 		}
-		switch op.F {
-		case "range":
+		switch {
+		case op.F == "range" && op.Revision > 0:
+			c.If = append(c.If, revisionIs(">", op.Revision-1)) // that revision must exist by now
+		case op.F == "range":
 			etcdListed(&c, op, result)
-		case "put":
+		case op.F == "put":
+			if previous := result.Get("prev_kv"); previous == history.Null && op.PrevKV {
+				c.If = append(c.If, keyExists(key, 0))
+			} else if previous.Kind() == history.KindObject {
+				c.If = etcdFound(c.If, key, previous, op.KeysOnly)
+			}
 			w := spec.Change{Key: key, Value: op.Value}
-			if op.Lease != history.Absent {
+			if lease := leaseID(op.Lease); lease != history.Absent {
 				// the key expires with that lease
-				w.Owner = op.Lease
-				c.If = append(c.If, keyExists(leaseKey{op.Lease}, 1))
+				w.Owner = lease
+				c.If = append(c.If, keyExists(leaseKey{lease}, 1))
 			}
 			c.Adds = 1
 			c.Changes = append(c.Changes, w)
-		case "delete":
-			n, known := result.Get("deleted").Int64()
-			if known {
-				c.If = append(c.If, keyExists(key, n))
-				c.Adds = max(c.Adds, min(n, 1))
-			}
-			if !known || n != 0 {
-				c.Changes = append(c.Changes, spec.Change{Key: key, Delete: true})
-			}
+		case op.F == "delete":
+			etcdDeleted(&c, op, result)
 		}
 	}
 	if c.Adds == 0 {
-		// All changes are deletes with unknown results. Add a case for each that may be the first to find its key. The
-		// last case is that none does.
+		// All changes are deletes with unknown results. Add a case for each delete of one key that may be the first to
+		// find its key, and one case for all deletes of ranges. The last case is that none finds a key.
+		deletesSome := func(conds ...spec.Cond) spec.Case {
+			return spec.Case{If: slices.Concat(c.If, conds), Spans: c.Spans, Adds: 1, Clears: c.Clears, Changes: c.Changes}
+		}
 		for _, w := range c.Changes {
-			cases = append(cases, spec.Case{
-				If:      append(slices.Clip(c.If), keyExists(w.Key, 1)),
-				Spans:   c.Spans,
-				Adds:    1,
-				Changes: c.Changes,
-			})
+			cases = append(cases, deletesSome(keyExists(w.Key, 1)))
 			c.If = append(c.If, keyExists(w.Key, 0))
 		}
+		if len(c.Clears) > 0 {
+			cases = append(cases, deletesSome())
+		}
+		c.Spans = slices.Concat(c.Spans, c.Clears) // the Count of each is 0
+		c.Clears = nil
 		c.Changes = nil
 	}
 	return append(cases, c)
 }
 
+// etcdDeleted adds to c what the delete op removes, and what its result shows of the keys before.
+func etcdDeleted(c *spec.Case, op EtcdOp, result history.Value) {
+	key, _ := op.Key.Str()
+	span := etcdSpan(op.Key, op.End)
+	n, known := result.Get("deleted").Int64()
+	if previous := result.Get("prev_kvs"); tellsPrevious(op, previous) {
+		listing, _ := history.Object(field("kvs", previous))
+		etcdListed(c, EtcdOp{Key: op.Key, End: op.End}, listing)
+	}
+	if known && isOfRange(op.End) {
+		c.Spans = append(c.Spans, spec.Span{From: span.From, To: span.To, Count: n})
+	} else if known {
+		c.If = append(c.If, keyExists(key, n))
+	}
+	if known {
+		c.Adds = max(c.Adds, min(n, 1))
+	}
+	switch {
+	case known && n == 0:
+	case isOfRange(op.End):
+		c.Clears = append(c.Clears, span)
+	default:
+		c.Changes = append(c.Changes, spec.Change{Key: key, Delete: true})
+	}
+}
+
 // etcdListed adds to c what the result of the range op shows: the keys that it returned, and that there are no others.
 func etcdListed(c *spec.Case, op EtcdOp, result history.Value) {
-	from, _ := op.Key.Str()
-	to, _ := op.End.Str()
-	// In etcd, the end "" asks for the one key from, and "\x00" for all keys from it on. In a Span, "" is no end.
-	switch to {
-	case "":
-		to = from + "\x00"
-	case "\x00":
-		to = ""
-	}
+	span := etcdSpan(op.Key, op.End)
 	if n, ok := result.Get("count").Int64(); ok {
-		c.Spans = append(c.Spans, spec.Span{From: from, To: to, Count: n})
+		c.Spans = append(c.Spans, spec.Span{From: span.From, To: span.To, Count: n})
 	}
 	kvs, ok := result.Get("kvs").Elems()
 	if !ok || op.CountOnly {
 		return
 	}
-	key := from
+	key := span.From
 	for _, kv := range kvs {
 		if name, ok := kv.Get("key").Str(); ok {
 			key = name
-		} else if op.End != history.String("") {
+		} else if isOfRange(op.End) {
 			return
 		}
 		c.If = etcdFound(c.If, key, kv, op.KeysOnly)
 	}
-	if op.Limit > 0 && int64(len(kvs)) >= op.Limit { // there may be more keys after the last
-		to = key + "\x00"
+	reachesLimit := op.Limit > 0 && int64(len(kvs)) >= op.Limit
+	if op.filters() || reachesLimit && (op.SortBy != "" || op.Descending) {
+		return // there may be more keys anywhere in the range
 	}
-	if span := (spec.Span{From: from, To: to, Count: int64(len(kvs))}); !slices.Contains(c.Spans, span) {
+	if reachesLimit { // there may be more keys after the last
+		span.To = key + "\x00"
+	}
+	span.Count = int64(len(kvs))
+	if !slices.Contains(c.Spans, span) {
 		c.Spans = append(c.Spans, span)
 	}
 }

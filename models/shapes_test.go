@@ -25,7 +25,7 @@ func TestEveryPartOfAValueIsAccountedFor(t *testing.T) {
 			[]call{put("1"), {"get", `{"key":"a"}`, `{"kvs":[{"modRevision":"9"}]}`}}, "impossible"},
 		{"a misspelled field", "etcd",
 			[]call{{"get", `{"key":"a"}`, `{"kvs":[{"valeu":1}]}`}}, `kvs[0] has the unknown field "valeu"`},
-		{"a delete of a range", "etcd", []call{{"delete", `{"key":"a","end":"z"}`, ""}}, "end should be empty"},
+		{"a put of a range", "etcd", []call{{"put", `{"key":"a","value":1,"end":"z"}`, ""}}, "end should be empty"},
 		{"an unset field", "etcd", []call{{"delete", `{"key":"a","end":""}`, ""}}, "possible"},
 		{"a comparison outside a list", "etcd",
 			[]call{{"txn", `{"compare":{"key":"a","version":0}}`, ""}}, "compare should be a list"},

@@ -70,6 +70,7 @@ type design struct {
 	// queuesWaiters says that a client which waits for a lock gets it through the release of another.
 	queuesWaiters bool
 	// renewalsLag says that the renewal of a lease bypasses the log, and reports the position of a replica that may lag.
+	// So does a defragmentation.
 	renewalsLag bool
 	serialOrder string
 }

@@ -7,7 +7,7 @@ func etcd() builtin {
 The write that created a revision comes before the reads that report it.
 An operation that changes no key keeps the revision and is ordered as a read: a
 failed compare, a delete of an absent key, a lease operation, a compaction.
-The operation renew only comes after its revision, since a member that lags may answer it.
+A renew or a defragment only comes after its revision, since a member that lags may answer it.
 Two acknowledged writes with the same revision are a violation. mod_revision is
 the revision of the write that a read saw: their values must match, and the read
 comes after that write and before the next write of its key.`

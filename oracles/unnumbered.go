@@ -159,7 +159,8 @@ func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound)
 				bounds[len(bounds)-1].out = order.OutNever
 			}
 		case n.design.reads == readsAtLeast && n.Read[op],
-			n.design.renewalsLag && n.CanonicalName(op) == "renew" && n.Effect(op).Incidental:
+			n.design.renewalsLag && n.CanonicalName(op) == "renew" && n.Effect(op).Incidental,
+			n.design.renewalsLag && n.CanonicalName(op) == "defragment" && n.Read[op]:
 			bounds = append(bounds, bound{op: op, in: place, out: order.OutNever})
 		}
 	}

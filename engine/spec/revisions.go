@@ -28,13 +28,15 @@ type Revisions[S, In, Out any] struct {
 	of *behavior
 }
 
-// Case is one way for an operation to run: its conditions and its effect. If it has no Adds, Changes or Expires,
-// the operation must leave the whole state as it is.
+// Case is one way for an operation to run: its conditions and its effect. If it has no Adds, Changes, Clears or
+// Expires, the operation must leave the whole state as it is.
 type Case struct {
 	If      []Cond   // what holds just before the operation
 	Spans   []Span   // likewise, for ranges of keys
 	Adds    int64    // how much the revision grows
 	Changes []Change // applied in order, at the new revision
+	// Clears are ranges whose keys are all deleted before the Changes. Their Count is not used.
+	Clears []Span
 	// Expires, unless nil, deletes the keys with this Owner before the Changes. There
 	// is at least one such key if Adds is positive, and none otherwise.
 	Expires any

@@ -19,7 +19,7 @@ import (
 //	f             in                                        out
 //	range         {start, end, limit, revision}             {kvs, count, revision}
 //	put           {key, value, lease}                       {revision}
-//	delete        {key}                                     {deleted, revision}
+//	delete        {key, end}                                {deleted, revision}
 //	txn           {compare, then, else}                     {succeeded, results, revision}
 //	lease-grant   {lease}                                   {revision}
 //	lease-revoke  {lease}                                   {revision}
@@ -31,14 +31,15 @@ import (
 // none. kvs is a list of {key, value, mod_revision, version}; version is
 // absent where the report lacks it. A value is a string, or {hash: n} where
 // the report has only its hash, as of all of 20 bytes and more. lease is absent where
-// there is none. A range may have keys_only or count_only: then its kvs have no
+// there is none, and so is the end of a delete and the revision of a range in a txn.
+// A range may have keys_only or count_only: then its kvs have no
 // values, or there are none. What else a request may ask for is refused by its name,
 // since its answer could leave out more.
 //
 // In a txn compare is a list of {key, mod_revision} or {key, version}; then and
-// else are lists of {op: "range", start, end, limit}, {op: "put", key, value,
-// lease} and {op: "delete", key}; results has an entry for each operation of
-// the branch taken: {kvs, count}, {} and {deleted}.
+// else are lists of {op: "range", start, end, limit, revision}, {op: "put", key,
+// value, lease} and {op: "delete", key, end}; results has an entry for each
+// operation of the branch taken: {kvs, count}, {} and {deleted}.
 //
 // The hint revision is the revision of the answer (none where the answer came
 // from one member's local state), and the hint mod_revision that of the one key
@@ -249,6 +250,9 @@ func etcdOps(list history.Value) (ops []history.Value, why string) {
 		case "range-operation":
 			ops[i], why = etcdRange(op.Get("Range"))
 			ops[i] = with(ops[i], "op", history.String("range"))
+			if revision := number64(op.Get("Range").Get("Revision")); revision != history.Int(0) {
+				ops[i] = with(ops[i], "revision", revision)
+			}
 		case "put-operation":
 			put := op.Get("Put")
 			why = unknownField("put", put, "Key", "Value", "LeaseID")
@@ -257,8 +261,11 @@ func etcdOps(list history.Value) (ops []history.Value, why string) {
 				ops[i] = with(ops[i], "lease", lease)
 			}
 		case "delete-operation":
-			why = unknownField("delete", op.Get("Delete"), "Key")
+			why = unknownField("delete", op.Get("Delete"), "Key", "End")
 			ops[i] = object("op", history.String("delete"), "key", text(op.Get("Delete").Get("Key")))
+			if end := text(op.Get("Delete").Get("End")); end != history.String("") {
+				ops[i] = with(ops[i], "end", end)
+			}
 		default:
 			return nil, "unknown type " + orNone(op.Get("Type").Text()) + " of an operation; expected range-operation, put-operation or delete-operation"
 		}

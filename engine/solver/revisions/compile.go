@@ -9,7 +9,8 @@ package revisions
 //
 // There are two passes. The first numbers everything and compiles plain conditions and writes. The
 // second compiles what concerns many keys, and so must know them all: a spec.Span, which is the
-// result of listing a range of keys, and the expiry of an owner, which deletes its keys.
+// result of listing a range of keys, the deletion of such a range, and the expiry of an owner, which
+// deletes its keys.
 
 import (
 	"cmp"
@@ -27,6 +28,13 @@ import (
 // observations.
 const maxAbsenceConditions = 2_000_000
 
+// maxClearedKeys bounds the writes into which deletions of ranges are expanded, one for each key of
+// the history that is in the range. Beyond it, the description is not used.
+const maxClearedKeys = 4_000_000
+
+// notDescribed is the reason why a description cannot be used.
+const notDescribed = "the model does not describe every operation"
+
 // compiler holds the tables that are needed only while a storeHistory is built.
 type compiler struct {
 	store *storeHistory
@@ -42,6 +50,8 @@ type compiler struct {
 	stringKeys []int32
 	// absenceConditions counts toward maxAbsenceConditions.
 	absenceConditions int
+	// clearedKeys counts toward maxClearedKeys.
+	clearedKeys int
 	// invalid says that the description has a number or a comparison that is not supported.
 	invalid bool
 }
@@ -89,10 +99,11 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 		}
 		for _, described := range cases {
 			s.ops[x].cases = append(s.ops[x].cases, c.compileCase(described, x))
-			deferred[x] = append(deferred[x], spec.Case{Spans: described.Spans, Expires: described.Expires})
+			later := spec.Case{Spans: described.Spans, Clears: described.Clears, Expires: described.Expires}
+			deferred[x] = append(deferred[x], later)
 		}
 		if c.invalid || deferred[x] == nil || p.Budget.Stopped() {
-			return nil, "the model does not describe every operation"
+			return nil, notDescribed
 		}
 	}
 	algo.Sort32Func(c.stringKeys, func(a, b int32) int {
@@ -100,6 +111,9 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 	})
 	for x := range int32(v.N) {
 		c.finish(x, deferred[x])
+		if c.clearedKeys > maxClearedKeys {
+			return nil, notDescribed
+		}
 		for _, span := range earlierSpans[x] {
 			c.addSpan(s.ops[x].earlier, span, x)
 		}
@@ -207,8 +221,8 @@ func (c *compiler) compileCondition(described spec.Cond, x int32) condition {
 	return cond
 }
 
-// finish is the second pass for operation x. deferred has the spans and the expiry of each of its
-// cases. It also replaces the values that no condition mentions by unseen. For a pending operation
+// finish is the second pass for operation x. deferred has the parts of its cases that concern many
+// keys. It also replaces the values that no condition mentions by unseen. For a pending operation
 // it sets the classKey, a text of its cases that is equal within a pendingClass.
 func (c *compiler) finish(x int32, deferred []spec.Case) {
 	o := &c.store.ops[x]
@@ -217,6 +231,12 @@ func (c *compiler) finish(x int32, deferred []spec.Case) {
 		for _, span := range deferred[i].Spans {
 			c.addSpan(&w, span, x)
 		}
+		var deletes []write
+		for _, span := range deferred[i].Clears {
+			deletes = append(deletes, algo.Map(c.keysIn(span), func(k int32) write { return write{key: k} })...)
+		}
+		c.clearedKeys += len(deletes)
+		w.writes = slices.Insert(w.writes, 0, deletes...)
 		if deferred[i].Expires != nil {
 			cases = append(cases, c.expiryCases(w, c.ownerNumber(deferred[i].Expires), x)...)
 		} else if o.tookEffect || !w.changesNothing() { // to change nothing, a pending operation need not run
@@ -244,10 +264,8 @@ func (c *compiler) finish(x int32, deferred []spec.Case) {
 	}
 }
 
-// addSpan adds to w, a case of x, the condition that span.Count keys of a range exist. If the
-// conditions of w already name that many existing keys in the range, it adds that each other key of
-// the range is absent, which says the same in a more useful form.
-func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
+// keysIn returns the keys in the range of a span. The caller must not change the list.
+func (c *compiler) keysIn(span spec.Span) []int32 {
 	countBefore := func(keys []int32, name string) int {
 		return sort.Search(len(keys), func(i int) bool { return c.store.keys[keys[i]].name.(string) >= name })
 	}
@@ -256,6 +274,14 @@ func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
 	if span.To != "" {
 		keys = keys[:countBefore(keys, span.To)]
 	}
+	return keys
+}
+
+// addSpan adds to w, a case of x, the condition that span.Count keys of a range exist. If the
+// conditions of w already name that many existing keys in the range, it adds that each other key of
+// the range is absent, which says the same in a more useful form.
+func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
+	keys := c.keysIn(span)
 	if len(keys) <= 1 || c.absenceConditions+len(keys) <= maxAbsenceConditions {
 		named := map[int32]bool{}
 		for _, cond := range w.conditions {

@@ -54,6 +54,7 @@ func watch(etcdTxn decode.Shape) Analysis {
 				keys:           map[string]*watchedKey{},
 				latestWatcher:  map[history.Value]*watcher{},
 				changesByRange: map[keyRange]*changes{},
+				jepsen:         findJepsenWorkload(h),
 			}
 			if err := scan(&w.scanner, o, w, watchOps(etcdTxn)); err != nil {
 				return nil, err
@@ -81,6 +82,7 @@ type watches struct {
 	// firstWithoutValue is the first operation that received an event without a value to compare, or nil.
 	firstWithoutValue *int
 	changesByRange    map[keyRange]*changes // a cache for the method changes
+	jepsen            *jepsenWorkload       // nil for any other history
 }
 
 // keyRange is one key, or all keys with a prefix.
@@ -168,6 +170,7 @@ func (w *watches) judge() *Result {
 		}
 	}
 	w.checkPastReads()
+	w.checkJepsenErrors()
 	// Support adds to a finding's operations those that they depend on, for its explanation.
 	r := &Result{Kind: spec.Vacuous, Counts: w.counts, Support: w.support(ledgers)}
 	r.Counts.Keys = len(w.keys)

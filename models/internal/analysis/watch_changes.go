@@ -263,7 +263,8 @@ func (w *watches) checkUnseen(span recordedSpan) bool {
 	lastRevision := span.events[len(span.events)-1].offset
 	for k := first; k < len(all) && all[k].from <= lastRevision; k++ {
 		if u := all[k]; u.to <= span.to {
-			what := fmt.Sprintf("%s, known from %s to lie before revision %d", w.show(u.event), w.where(u.op), u.to+1)
+			what := fmt.Sprintf("%s, known from %s to lie before %s %d",
+				w.show(u.event), w.where(u.op), w.offsetName(), u.to+1)
 			// The arguments are the revision by which the change was due, its description, and the operations that
 			// show it.
 			w.reportMissing(span, u.to+1, what, append(slices.Clip(u.bounds), u.op)...)

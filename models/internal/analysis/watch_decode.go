@@ -33,7 +33,7 @@ func watchOps(etcdTxn decode.Shape) []handler[*watches] {
 			text("its revision, or {revision}; optional"), handlerFor("put")},
 		{"delete", oneKey, text("its revision, or {revision, deleted}; optional"), handlerFor("delete")},
 		{"txn", etcdTxn, text("{succeeded, results, revision}"), (*watches).txn},
-		{"watch subscribe", requestShape, text("a list of responses as for events; optional"), (*watches).open},
+		{"watch subscribe final-watch", requestShape, text("a list of responses as for events; optional"), (*watches).open},
 		{"events event receive poll", unread, text("the next response of the client's latest watch: " + eventDoc),
 			(*watches).next},
 		{"read-at", requestShape.Called(readAtInDoc), text(readAtOutDoc), (*watches).readAt},
@@ -46,9 +46,11 @@ var (
 	// oneKey is the input of a delete. Taking a range for its first key would leave the other deletions unexplained.
 	oneKey = decode.Custom("nothing, or {key} if the operation has no key (record one delete for each key of a range)",
 		func(r decode.Recorded) (history.Value, bool) {
-			end := decode.FieldOf(r.Out, "end", "rangeend", "prefix")
-			return history.Absent, end == history.False || history.WordOf(end) == history.WordBlank
+			return history.Absent, !setsField(r.Out, endsOfRange...)
 		})
+
+	// endsOfRange are the fields that make a delete one of a range, spelled as for decode.FieldOf.
+	endsOfRange = []string{"end", "rangeend", "prefix", "fromkey"}
 
 	revisionShape = decode.Position.Where(decode.Position.Form(),
 		func(n history.Value) bool { return decode.Int64(n) < endOffset })
@@ -66,6 +68,14 @@ var (
 		})
 )
 
+// setsField reports whether a request has one of the named fields, with a value other than false or a blank.
+func setsField(request history.Value, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		end := decode.FieldOf(request, name)
+		return !(end == history.False || history.WordOf(end) == history.WordBlank)
+	})
+}
+
 // ledger returns the changes of a key, and creates them at its first mention.
 func (w *watches) ledger(key string) *watchedKey {
 	l := getOrCreate(w.keys, key)
@@ -75,7 +85,7 @@ func (w *watches) ledger(key string) *watchedKey {
 	l.scanner = &w.scanner
 	l.findings = &w.findings
 	l.mayNotChange = map[int]noChangeReason{}
-	l.wording = wording{entry: "event", offset: "revision", sent: "written", label: func(value history.Literal) string {
+	l.wording = wording{entry: "event", offset: w.offsetName(), sent: "written", label: func(value history.Literal) string {
 		if value == tombstone {
 			return "the deletion of " + history.String(key).Label()
 		}
@@ -88,8 +98,14 @@ func (w *watches) ledger(key string) *watchedKey {
 	return l
 }
 
-// keyOf returns the key of operation i without quotes, or "" if it has none.
-func (w *watches) keyOf(i int) string { return decode.NameIn(history.ParseLabel(w.h.Key(i)).Literal()) }
+// keyOf returns the key of operation i without quotes, or "" if it has none. In Jepsen's workload, only the events name
+// the one key.
+func (w *watches) keyOf(i int) string {
+	if w.jepsen != nil && w.h.Key(i) == "" {
+		return w.jepsen.key
+	}
+	return decode.NameIn(history.ParseLabel(w.h.Key(i)).Literal())
+}
 
 // putOrDelete handles a single write; f is "put" or "delete". The key is that of the operation, or else is in the
 // input: as the field "key", or as the name of a Kubernetes object. Such a write is in no branch of a transaction,
@@ -101,6 +117,9 @@ func (w *watches) putOrDelete(i int, f string) error {
 		return nil // it found no key, so it causes no event (an integer would be its revision)
 	}
 	revision, err := w.revision(i)
+	if w.jepsen != nil && w.jepsen.byPosition {
+		revision = noOffset // it could not be compared with a position
+	}
 	in := w.h.InLiteral(i)
 	out := w.h.OutLiteral(i)
 	if f == "delete" && decode.FieldIn(out, "metadata") != "" {
@@ -143,7 +162,14 @@ func (w *watches) revision(i int) (int64, error) {
 // etcdWrite adds a put or delete (f) of operation i whose input has the form {key, value, lease}. The other arguments
 // are as for change.
 func (w *watches) etcdWrite(i int, f string, in, result history.Literal, revision int64, ran bool) error {
-	l := w.ledger(decode.NameIn(decode.FieldIn(in, "key")))
+	isPlain := decode.OnlyFields(in, "op", "key", "value", "lease") // this test spares parsing most inputs
+	if !isPlain && f == "delete" && setsField(in.Value(), endsOfRange...) {
+		return w.malformed(i, "a delete of one key (record one delete for each key of a range)", in)
+	}
+	if !isPlain && f == "put" && setsField(in.Value(), "ignorevalue") {
+		return w.malformed(i, "a put that names its value, without ignore_value", in)
+	}
+	l := w.ledger(cmp.Or(decode.NameIn(decode.FieldIn(in, "key")), decode.NameIn(decode.FieldIn(in, "start"))))
 	lease := decode.FieldIn(in, "lease")
 	if l.firstLeased == nil && !decode.IsBlank(lease) && decode.NameIn(lease) != "0" && w.h.Outcome(i) != history.Fail {
 		// from here on, the key may vanish without a delete
@@ -235,6 +261,9 @@ func (w *watches) open(i int) error {
 	sub := w.request(i)
 	if w.h.Outcome(i) == history.Fail {
 		return nil
+	}
+	if w.jepsen != nil {
+		return w.resume(i)
 	}
 	w.watchers = append(w.watchers, sub)
 	w.latestWatcher[w.h.ClientOf(w.h.Process(i))] = sub
