@@ -69,6 +69,7 @@ func etcdRequests(op func(f string) decode.Field) map[string]decode.Shape {
 	ofPut := slices.Concat(options(decode.Flag, "prev_kv", "ignore_lease"), notOfRange,
 		unset("start", "end", "range_end", "prefix", "from_key"))
 	isSet := func(flag history.Value) bool { return flag == history.True }
+	keepsValue := decode.Required("ignore_value", decode.Flag.Where("", isSet))
 	end := decode.Optional("end", decode.OneOf(decode.Text, zeroValue).Called(decode.Text.Form()))
 	ofDelete := slices.Concat(options(decode.Text, "range_end"), options(decode.Flag, "prefix", "from_key", "prev_kv"),
 		notOfRange, notOfPut)
@@ -87,7 +88,7 @@ func etcdRequests(op func(f string) decode.Field) map[string]decode.Shape {
 		"put": orElse(
 			record("put", []decode.Field{key, decode.Required("value", decode.Anything), lease},
 				options(decode.Flag, "ignore_value"), ofPut),
-			record("put", []decode.Field{key, lease, decode.Required("ignore_value", decode.Flag.Where("", isSet))}, ofPut)),
+			record("put", []decode.Field{key, lease, keepsValue}, ofPut)),
 		"delete": orElse(
 			record("delete", []decode.Field{key, end}, unset("start"), ofDelete),
 			record("delete", []decode.Field{decode.Required("start", decode.Text), end}, unset("key"), ofDelete)),
@@ -239,7 +240,8 @@ func etcdTxnOf(request history.Value) (in EtcdIn, want string) {
 		key := comparison.Get("key")
 		end, problem := etcdEnd(key, comparison)
 		want = cmp.Or(want, problem)
-		in.Compare = in.Compare.push(EtcdCompare{Key: key, End: end, Target: target, Op: op, Value: comparison.Get(target)})
+		c := EtcdCompare{Key: key, End: end, Target: target, Op: op, Value: comparison.Get(target)}
+		in.Compare = in.Compare.push(c)
 	}
 	branch := func(name string) (ops List[EtcdOp]) {
 		steps, _ := request.Get(name).Elems()

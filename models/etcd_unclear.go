@@ -39,7 +39,8 @@ func grantedLease(in, out history.Value) history.Value {
 // lease.
 func refuseUnnamedGrants(s *spec.Subject, h *history.Raw) error {
 	for x, op := range s.View.Ops {
-		if !s.View.Info[x] && s.Verb(int32(x)) == "lease-grant" && grantedLease(s.NormalForms(int32(x))) == history.Absent {
+		isGranted := !s.View.Info[x] && s.Verb(int32(x)) == "lease-grant"
+		if isGranted && grantedLease(s.NormalForms(int32(x))) == history.Absent {
 			return h.Errorf(int(op), "%s of model etcd: want the ID of the lease, as {lease} in the input or the "+
 				"output; if etcd chose it, record the ID from its answer", h.F(int(op)))
 		}

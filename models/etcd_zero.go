@@ -83,6 +83,9 @@ func hasZeroNumber(answer history.Value, storeRevision bool) bool {
 	if elements, isList := answer.Elems(); isList {
 		return slices.ContainsFunc(elements, inPart)
 	}
+	if decode.FieldOf(answer, "key") == history.String("") {
+		return false // it stands for the lack of a previous key
+	}
 	fields, _ := answer.Members()
 	return slices.ContainsFunc(fields, func(m history.Member) bool {
 		switch name := opname.Squeeze(decode.BareName(m.Key)); {

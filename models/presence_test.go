@@ -123,7 +123,7 @@ func TestShapesOfStreamsAndWatches(t *testing.T) {
 		{"watch", `a delete - {"key":"a","range_end":"z"} 2`, "one delete for each key"},
 		{"watch", `a delete - {"key":"a","from_key":true} 2`, "one delete for each key"},
 		{"watch", `a txn - {"then":[{"op":"delete","key":"/","end":"0"}]} {"revision":2}`, "one delete for each key"},
-		{"watch", `a txn - {"then":[{"op":"put","key":"k","ignore_value":true}]} {"revision":2}`, "without ignore_value"},
+		{"watch", `a txn - {"then":[{"op":"put","key":"k","ignore_value":true}]} 2`, "without ignore_value"},
 		{"watch", `a delete - {"kee":"a"} 2`, "since the operation has no key"},
 		{"watch", `w watch - {"key":"k","revision":2,"resourceVersion":1} []`, "revision or resourceVersion"},
 	})

@@ -109,7 +109,8 @@ func isDescribable(branch List[EtcdOp]) bool {
 	for _, op := range branch.Slice() {
 		covers := func(key string) bool { return spanHas(etcdSpan(op.Key, op.End), key) }
 		switch {
-		case op.IgnoreValue, op.IgnoreLease, op.F == "delete" && isOfRange(op.End) && slices.ContainsFunc(written, covers):
+		case op.IgnoreValue, op.IgnoreLease,
+			op.F == "delete" && isOfRange(op.End) && slices.ContainsFunc(written, covers):
 			return false
 		case op.F == "put":
 			key, _ := op.Key.Str()
@@ -230,7 +231,8 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []history.Value) (c
 		// All changes are deletes with unknown results. Add a case for each delete of one key that may be the first to
 		// find its key, and one case for all deletes of ranges. The last case is that none finds a key.
 		deletesSome := func(conds ...spec.Cond) spec.Case {
-			return spec.Case{If: slices.Concat(c.If, conds), Spans: c.Spans, Adds: 1, Clears: c.Clears, Changes: c.Changes}
+			conds = slices.Concat(c.If, conds)
+			return spec.Case{If: conds, Spans: c.Spans, Adds: 1, Clears: c.Clears, Changes: c.Changes}
 		}
 		for _, w := range c.Changes {
 			cases = append(cases, deletesSome(keyExists(w.Key, 1)))

@@ -36,7 +36,8 @@ func TestJepsenWorkloadWatch(t *testing.T) {
 		{"a repeat in a log", watchResult(0, 10, 11), watchResult(0, 11, 12), "violation", ""},
 		{"a swap in a log", watchResult(0, 10), watchResult(0, 12, 11), "violation", ""},
 		{"a value that nobody wrote", watchResult(0, 10), watchResult(0, 11, 12, 13), "violation", ""},
-		{"a dropped watch", `:type :fail, :error [:nonmonotonic-watch "x"]`, watchResult(1, 10), "unknown", "nonmonotonic"},
+		{"a dropped watch", `:type :fail, :error [:nonmonotonic-watch "x"]`, watchResult(1, 10),
+			"unknown", "nonmonotonic"},
 		{"events that contradict the log", watchResult(1, 10),
 			strings.Replace(watchResult(1, 11), "[11]", "[12]", 1), "the last values of the log", ""},
 	} {

@@ -23,7 +23,10 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/models"
 )
 
 var historyCount = flag.Int("etcd.n", 8, "how many histories to record from the real etcd")
@@ -120,7 +123,8 @@ func toEtcd(f string, in object) object {
 					continue
 				}
 				step := part["op"].(string)
-				list = append(list, object{"request_" + strings.Replace(step, "delete", "delete_range", 1): toEtcd(step, part)})
+				kind := "request_" + strings.Replace(step, "delete", "delete_range", 1)
+				list = append(list, object{kind: toEtcd(step, part)})
 			}
 			request[map[string]string{"compare": "compare", "then": "success", "else": "failure"}[name]] = list
 		default:
@@ -183,7 +187,8 @@ func branchOf(in, out object) []object {
 func fromEtcd(f string, in, answer object) object {
 	switch f {
 	case "range":
-		return object{"kvs": kvsFromEtcd(answer["kvs"]), "count": number(answer["count"]), "more": answer["more"] == true}
+		more := answer["more"] == true
+		return object{"kvs": kvsFromEtcd(answer["kvs"]), "count": number(answer["count"]), "more": more}
 	case "put":
 		if answer["prev_kv"] == nil {
 			return object{"prev_kv": nil}
@@ -410,13 +415,34 @@ func (e *exchange) wrongAnswers(yield func(kind string)) {
 	}
 }
 
+// isViolation checks a history of a store that starts at the given revision. It skips the explanation, which would take
+// most of the test's time.
+func isViolation(t *testing.T, text string, start int64) bool {
+	h, _, err := importers.Load("-", importers.Options{Stdin: strings.NewReader(text)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, _ := models.Lookup("etcd")
+	s, err := model.Bind(h, models.Options{Initial: history.Int(start)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	level, _ := consistency.LookupLevel("linearizable")
+	verdict, err := consistency.CheckSubject(t.Context(), s, level, consistency.Options{Mute: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return verdict.Kind == pinyon.Violation
+}
+
 func TestModelAgreesWithRealEtcd(t *testing.T) {
 	server := startEtcd(t)
 	counts := map[string]int{}
 	for seed := range *historyCount {
 		g := &generator{Rand: rand.New(rand.NewPCG(uint64(seed), 1))}
 		exchanges := record(t, server, g)
-		expect := func(what, want string, lines []string, engine string) {
+		expectPass := func(what string, lines []string, engine string) {
+			const want = "consistent"
 			counts[want+": "+what]++
 			text := historyOf(lines)
 			o := pinyon.Options{Init: history.Int(g.start), Engine: engine, NoAdvice: true}
@@ -440,15 +466,19 @@ func TestModelAgreesWithRealEtcd(t *testing.T) {
 			}
 		}
 		for _, engine := range []string{"", "search"} {
-			expect("as recorded", "consistent", lines, engine)
-			expect("with timeouts", "consistent", withTimeouts, engine)
+			expectPass("as recorded", lines, engine)
+			expectPass("with timeouts", withTimeouts, engine)
 		}
 		planted := map[string]bool{} // each kind is planted once in a history, as late as possible
 		for i := range slices.Backward(exchanges) {
 			exchanges[i].wrongAnswers(func(kind string) {
 				if !planted[kind] {
 					planted[kind] = true
-					expect(kind, "violation", append(slices.Clone(lines[:i]), exchanges[i].line("")), "")
+					counts["violation: "+kind]++
+					text := historyOf(append(slices.Clone(lines[:i]), exchanges[i].line("")))
+					if !isViolation(t, text, g.start) {
+						t.Fatalf("seed %d: a wrong %s was missed, from revision %d\n%s", seed, kind, g.start, text)
+					}
 				}
 			})
 		}

@@ -33,7 +33,8 @@ func watchOps(etcdTxn decode.Shape) []handler[*watches] {
 			text("its revision, or {revision}; optional"), handlerFor("put")},
 		{"delete", oneKey, text("its revision, or {revision, deleted}; optional"), handlerFor("delete")},
 		{"txn", etcdTxn, text("{succeeded, results, revision}"), (*watches).txn},
-		{"watch subscribe final-watch", requestShape, text("a list of responses as for events; optional"), (*watches).open},
+		{"watch subscribe final-watch", requestShape, text("a list of responses as for events; optional"),
+			(*watches).open},
 		{"events event receive poll", unread, text("the next response of the client's latest watch: " + eventDoc),
 			(*watches).next},
 		{"read-at", requestShape.Called(readAtInDoc), text(readAtOutDoc), (*watches).readAt},
@@ -85,7 +86,8 @@ func (w *watches) ledger(key string) *watchedKey {
 	l.scanner = &w.scanner
 	l.findings = &w.findings
 	l.mayNotChange = map[int]noChangeReason{}
-	l.wording = wording{entry: "event", offset: w.offsetName(), sent: "written", label: func(value history.Literal) string {
+	l.wording = wording{entry: "event", offset: w.offsetName(), sent: "written"}
+	l.wording.label = func(value history.Literal) string {
 		if value == tombstone {
 			return "the deletion of " + history.String(key).Label()
 		}
@@ -94,7 +96,7 @@ func (w *watches) ledger(key string) *watchedKey {
 			return "a change of " + history.String(key).Label()
 		}
 		return history.String(key).Label() + " = " + decode.Brief(value.Value())
-	}}
+	}
 	return l
 }
 

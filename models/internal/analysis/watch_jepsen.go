@@ -94,7 +94,8 @@ func (w *watches) resume(i int) error {
 	events, ok := jepsenEvents(out)
 	withoutEvent := len(log) - len(events) // how many of the first values have none
 	isLogged := func(e event, value history.Literal) bool { return e.value == value && e.key == w.jepsen.key }
-	if !ok || decode.FieldIn(out, "log").Kind() != history.KindArray || !decode.OnlyFields(out, "revision", "log", "events") ||
+	hasLog := decode.FieldIn(out, "log").Kind() == history.KindArray
+	if !ok || !hasLog || !decode.OnlyFields(out, "revision", "log", "events") ||
 		withoutEvent < 0 || !slices.EqualFunc(events, log[withoutEvent:], isLogged) {
 		return w.malformed(i, jepsenResultDoc, out)
 	}
@@ -132,7 +133,8 @@ func (w *watches) offsetName() string {
 func (w *watches) checkJepsenErrors() {
 	for i := range w.h.Len() {
 		if w.h.Outcome(i) != history.OK && strings.Contains(w.h.Op(i).Error, "nonmonotonic-watch") {
-			w.settle(spec.Unknown, w.where(i)+" ended with the error nonmonotonic-watch, and its events were not recorded")
+			reason := w.where(i) + " ended with the error nonmonotonic-watch, and its events were not recorded"
+			w.settle(spec.Unknown, reason)
 			return
 		}
 	}

@@ -120,6 +120,13 @@
   test: TestEtcdFieldsAtTheirZeroValue
   package: internal/pipeline
 
+- rule: A range at a revision does not see the writes of its own transaction.
+  file: etcd_txn.go
+  old: 'return t.before.look(op, recorded), true'
+  new: 'return t.look(op, recorded), true'
+  test: TestRequests
+  package: internal/pipeline/etcdapi
+
 - rule: A range returns what its revision held.
   file: etcd_past.go
   old: 's.corrections = p.correctionsAfter(s)'
