@@ -29,7 +29,7 @@ import (
 	"pinyon/models"
 )
 
-var historyCount = flag.Int("etcd.n", 8, "how many histories to record from the real etcd")
+var historyCount = flag.Int("etcd.n", 4, "how many histories to record from the real etcd")
 
 // object is a JSON object.
 type object = map[string]any
@@ -283,6 +283,11 @@ func (g *generator) request() (f string, in object) {
 				f := pick(g, "put", "range", "range", "delete")
 				step := g.step(f)
 				step["op"] = f
+				// etcd can crash if a put needs a key that its own transaction has deleted.
+				needsKey := step["ignore_value"] != nil || step["ignore_lease"] != nil
+				if needsKey && slices.ContainsFunc(steps, func(s object) bool { return s["op"] == "delete" }) {
+					continue
+				}
 				steps = append(steps, step)
 			}
 			return steps
