@@ -20,16 +20,43 @@ func (d *document) withStarts(v *history.View, r *order.Rules) *document {
 	if !d.ordersCommits || v.Hints[startHint] == nil {
 		return d
 	}
-	if d.design.reads != readsExact || d.design.serialOrder == serialDiffers {
-		r.Omit("%s is used only with %s=%s and %s=same", startHint, readsSetting, readsExact, serialOrder)
-		return d
-	}
 	with := *d
 	with.orderBy = new(*d.orderBy)
 	with.orderBy.read = anyParts([]string{startHint})
 	with.orderBy.byKind = true
 	with.hasStarts = true
-	return &with
+	switch {
+	case d.design.reads != readsExact:
+		r.Notice("%s is not used, since with %s=%s no timestamp describes a snapshot", startHint, readsSetting, d.design.reads)
+	case d.design.serialOrder == serialDiffers:
+		r.Omit("with %s=%s, %s is not used", serialOrder, serialDiffers, startHint)
+	case !with.hasOneNotation(v):
+		r.Omit("%s is not used, since it is not written like %s; record both in one form, or rename a hint that is "+
+			"not the timestamp of a snapshot", startHint, d.orderBy.write[0].name)
+	default:
+		return &with
+	}
+	return d
+}
+
+// hasOneNotation reports whether the hints by which d sorts can all be compared with each other.
+func (d *document) hasOneNotation(v *history.View) bool {
+	read, _ := d.readPrinted(v)
+	lengths := map[int]bool{}
+	for _, name := range d.sortedHints() {
+		column := v.Hints[name]
+		if column != nil && read == v && hasPrinted(v, column) {
+			return false
+		}
+		for op := range int32(v.N) {
+			if list, isList := column.List(op); isList {
+				lengths[len(list)] = true
+			} else if n, isInt := column.Int(op); isInt && n != 0 { // 0 comes first in every notation
+				lengths[1] = true
+			}
+		}
+	}
+	return len(lengths) <= 1
 }
 
 // timestamp is the commit_ts or the start_ts of an operation.

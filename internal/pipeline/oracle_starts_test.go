@@ -245,7 +245,10 @@ func TestStartTimestamps(t *testing.T) {
 		{"serializable", "", "1", `"start_ts":201,"commit_ts":200`, "start_ts 201, which is after its own commit_ts 200"},
 		{"serializable", "", "1", `"commit_ts":200`, "start_ts is missing from 1 of the transactions that write"},
 		{"read-committed", "", "null", missed, "some transactions were not checked against their start timestamps"},
-		{"snapshot-isolation", ":reads=at-most", "null", missed, "start_ts is used only with reads=exact"},
+		{"snapshot-isolation", ":reads=at-most", "null", missed, "consistent: snapshot-isolation"},
+		{"serializable", ":serial-order=differs", "null", missed, "with serial-order=differs, start_ts is not used"},
+		{"snapshot-isolation", ":reads=exact", "1", `"start_ts":[150,0],"commit_ts":200`, "it is not written like commit_ts"},
+		{"snapshot-isolation", ":reads=exact", "1", `"start_ts":"0/16B3748","commit_ts":200`, "it is not written like commit_ts"},
 	} {
 		text := strings.ReplaceAll(history("rw-register", c.found, c.hints), `"hints"`, `"outcome":"ok","hints"`)
 		if c.oracle != "" {

@@ -45,7 +45,8 @@ func testStarts(b budget.Budget, s *Subhistory, commits []int32) error {
 	r := s.Rules()
 	uses := q.InterruptibleSubject(b.Context()).Transactions(b.Context(), r.View, nil)
 	if !namesAllReads(uses) || q.Subject.Groups != nil {
-		return startsNotHeld("model "+q.Subject.Model+" does not show which version each read saw", "")
+		return startsNotHeld("model "+q.Subject.Model+" does not show which version each read saw",
+			"To check the commits alone, leave out the hint start_ts")
 	}
 	switch p := (txn.Problem{Uses: uses, Rules: r, Budget: b}); {
 	case p.ConfirmStarts(commits, r.Starts()):

@@ -22,7 +22,7 @@ func wrongSnapshots(e *cores.Explorer) *story.Story {
 	s := story.New(e, e.Proof.Finding.Name, e.Proof.Starters[0], ops...)
 	say := func(format string, args ...any) { s.Context = append(s.Context, fmt.Sprintf(format, args...)) }
 	for _, reader := range e.Proof.Starters {
-		say("%s has %s, so it must see exactly the commits up to then.", s.Ref(reader), starts.DescribeSnapshot(reader))
+		say("%s has %s, so it must see exactly the commits up to then.", s.Label(reader), starts.DescribeSnapshot(reader))
 		for _, writer := range ops {
 			commit := starts.LatestCommit[writer]
 			if writer == reader || commit == order.OutNever || commit == starts.Snapshot[reader] {
@@ -32,12 +32,12 @@ func wrongSnapshots(e *cores.Explorer) *story.Story {
 			if commit > starts.Snapshot[reader] {
 				verb = "must not see"
 			}
-			say("It %s %s (%s)%s.", verb, s.Ref(writer), starts.DescribeCommit(writer), sharedKeys(e.View, writer, reader))
+			say("It %s %s (%s)%s.", verb, s.Label(writer), starts.DescribeCommit(writer), sharedKeys(e.View, writer, reader))
 		}
 	}
 	for _, x := range ops {
 		if starts.LatestCommit[x] == order.OutNever && starts.EarliestCommit[x] != order.InNever {
-			say("%s has %s, so it did not commit before then.", s.Ref(x), starts.DescribeSnapshot(x))
+			say("%s has %s, so it did not commit before then.", s.Label(x), starts.DescribeSnapshot(x))
 		}
 	}
 	s.Conclusion = "No order of the commits fits both that and what was read."
