@@ -210,8 +210,9 @@ func targetOf(comparison history.Value) string {
 // etcdTxnShape returns the shape of the input of a transaction.
 func etcdTxnShape() decode.Shape {
 	operators := []string{"=", "!=", "<", ">"}
-	comparison := decode.Record(append(options(decode.Flag, "prefix", "from_key"),
-		decode.Required("key", decode.Text), decode.Optional("end", decode.Text, "range_end").Unlisted(),
+	ends := slices.Concat(options(decode.Flag, "prefix", "from_key"), options(decode.Text, "end", "range_end"))
+	comparison := decode.Record(append(ends,
+		decode.Required("key", decode.Text),
 		decode.Optional("op", decode.Anything.Then(unlessZero).Where("=, !=, < or >", func(op history.Value) bool {
 			return op == history.Absent || slices.Contains(operators, decode.BareName(op))
 		})),
@@ -413,7 +414,8 @@ func etcdEntry() Entry {
 		if err := cmp.Or(refuseUnclearDeletes(s, h), refuseUnnamedGrants(s, h)); err != nil {
 			return nil, err
 		}
-		s.Separable = s.Separable && !hasPast
+		// A grant with a time to live bears on any later violation, so it must not be discarded.
+		s.Separable = s.Separable && !hasPast && !hasExpiringLease(h, ops)
 		warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
 		addCompactionRule(s, h)
 		return s, nil

@@ -48,6 +48,20 @@ func refuseUnnamedGrants(s *spec.Subject, h *history.Raw) error {
 	return nil
 }
 
+// hasExpiringLease reports whether some grant has a time to live.
+func hasExpiringLease(h *history.Raw, ops []decode.Decoder) bool {
+	b := decode.AsRecorded(h, "etcd", ops)
+	for i := range h.Len() {
+		if b.Canonical(h.F(i)) != "lease-grant" || h.Outcome(i) == history.Fail {
+			continue
+		}
+		if in, out, _ := b.NormalForms(i); cmp.Or(in.Get("ttl"), out.Get("ttl")) != history.Absent {
+			return true
+		}
+	}
+	return false
+}
+
 // refuseExpiringLeases is the trait Unsuited. The model's leases do not expire. So if a put names a lease that has a
 // time to live, a violation may only show that etcd deleted the key when its time was up.
 func refuseExpiringLeases(h *history.Raw, ops []decode.Decoder) error {

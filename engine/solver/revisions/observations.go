@@ -169,8 +169,12 @@ func (s *storeHistory) observeEarlier(x int32, w *opCase) *spec.Proof {
 // observeWrites adds an observation of the last write of each key by w, the knownCase of operation
 // x.
 func (s *storeHistory) observeWrites(x int32, w *opCase) {
+	last := make(map[int32]int, len(w.writes)) // by key: the index of its last write
 	for i, wr := range w.writes {
-		if wr.isExpiry() || slices.ContainsFunc(w.writes[i+1:], func(later write) bool { return later.key == wr.key }) {
+		last[wr.key] = i
+	}
+	for i, wr := range w.writes {
+		if wr.isExpiry() || last[wr.key] != i {
 			continue
 		}
 		obs := newObservation(wr.key, w.lo+w.adds, x)

@@ -211,8 +211,9 @@ func (s *stream) runCheck(ctx context.Context, w *window, c *windowCheck, quiet 
 	// After a violation, package pipeline would try the more lenient model that Relaxed names. That model cannot use
 	// the states of the cuts.
 	o.Definitions.Model.Traits.Relaxed = traits.Relaxation{}
-	if s.totals.Partial {
-		// The test for an unsuitable model goes by the beginning of the history, such as the first position of a log.
+	if s.totals.Partial && o.Definitions.Model.Traits.Family != traits.Computed {
+		// The test for an unsuitable model goes by the beginning of the history, such as the first position of a log. Only
+		// that of etcd goes by operations which are never discarded.
 		o.Definitions.Model.Traits.Unsuited = nil
 	}
 	// Package pipeline calls Resume just before it checks. withStarts begins each key where its last cut left it.
