@@ -31,6 +31,8 @@ type Case struct {
 	MaxWork int
 
 	shared scope.Case // what the explanations of this history have in common; see current
+	// failedKey is the one of several keys that Holds was asked about, or "".
+	failedKey string
 }
 
 // Recording is what a history holds beyond its Subject, such as its notes and its failed operations.

@@ -32,17 +32,22 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 		v.N > scope.MaxQuickSearchOps && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
 		return "", false
 	}
-	if len(c.Oracles) > 0 && c.brief(ctx, c.Level) == spec.Consistent {
+	if len(c.Oracles) > 0 && c.brief(ctx, c.Level, allowance.Glance) == spec.Consistent {
 		return c.Level.Name, true
 	}
+	if len(v.KeyName) > 1 && slices.Contains(v.KeyName, a.Key) {
+		c.failedKey = a.Key
+	}
 	undecided := 0
+	effort := allowance.Glance
 	for _, name := range weaker(c.Level.Name) {
 		l, _ := consistency.LookupLevel(name) // its own names
-		switch c.brief(ctx, l) {
+		switch c.brief(ctx, l, effort) {
 		case spec.Consistent:
 			return name, undecided == 0
 		case spec.Unknown:
-			if undecided++; undecided == 3 {
+			effort = allowance.Peek // the answer can no longer be exact
+			if undecided++; undecided == 4 {
 				return "", false
 			}
 		}
@@ -59,7 +64,7 @@ func (c *Case) HoldsAlone(ctx context.Context, level string) bool {
 			continue
 		}
 		l, _ := consistency.LookupLevel(name) // its own names
-		switch c.brief(ctx, l) {
+		switch c.brief(ctx, l, allowance.Glance) {
 		case spec.Consistent, spec.Unknown:
 			return false
 		case spec.Violation:
@@ -70,10 +75,20 @@ func (c *Case) HoldsAlone(ctx context.Context, level string) bool {
 }
 
 // brief makes a short check of the whole history, without its oracles.
-func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
+func (c *Case) brief(ctx context.Context, l consistency.Level, effort allowance.Effort) spec.Kind {
+	// Most levels fail on the key that has already failed, and that is much quicker to check alone.
+	if c.failedKey != "" && c.briefOfKey(ctx, l, c.failedKey, effort) == spec.Violation {
+		return spec.Violation
+	}
+	return c.briefOfKey(ctx, l, "", effort)
+}
+
+// briefOfKey is brief for one key, or for all if key is "".
+func (c *Case) briefOfKey(ctx context.Context, l consistency.Level, key string, effort allowance.Effort) spec.Kind {
 	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
 		options := consistency.Options{
 			MaxStates: maxStates, MaxMemory: cores.CheckMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
+			OnlyKey: key, HasOnlyKey: key != "",
 		}
 		if c.MaxWork > 0 { // this limit takes the place of the allowance
 			shared := c.current()
@@ -81,7 +96,7 @@ func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 		}
 		return consistency.CheckSubject(ctx, c.Subject, l, options)
 	}
-	verdict, err := c.Allowance.Run(ctx, c.Subject, allowance.Glance, check)
+	verdict, err := c.Allowance.Run(ctx, c.Subject, effort, check)
 	if err != nil || consistency.LeavesResultsUnchecked(verdict) { // the level cannot judge this history
 		return spec.Vacuous
 	}

@@ -15,6 +15,8 @@ const (
 	Brief Effort = iota
 	// Glance is less, for a check that is one of a dozen.
 	Glance
+	// Peek is less again, for such a check of which only a pass is of use. That needs far less than a refutation.
+	Peek
 	// Guided is like Brief, for a check that passes by following the hints, or is not worth finishing.
 	Guided
 	// Fair is for a check on which a warning depends. It gets as much as leaves something for the next.
@@ -87,6 +89,10 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 	switch effort {
 	case Fair:
 		meter.Limit = left * 3 / 4
+	case Glance:
+		meter.Limit = left / 3
+	case Peek:
+		meter.Limit = min(meter.Limit, leastWork/16+workOf(s, nil))
 	case Guided:
 		meter.Limit = min(meter.Limit, max(leastWork/4, workOf(s, nil)*3/2))
 	}
@@ -103,7 +109,7 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 func (a *Allowance) maxStates(s *spec.Subject, effort Effort) int64 {
 	ops := int64(s.View.N)
 	switch effort {
-	case Glance:
+	case Glance, Peek:
 		return 2000 + 2*ops
 	case Brief, Guided:
 		return 20_000 + 4*ops + a.verdictStates

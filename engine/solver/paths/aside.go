@@ -65,13 +65,14 @@ func (a *aside) putBack(line []int32, h *hardOrder, key, write []int32, initial 
 func (a *aside) oneByOne(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	for i, x := range a.ops {
 		a.budget.Check()
-		from, to := 0, len(line)
-		for p, y := range line {
-			if h.precedes(y, x) {
-				from = p + 1
-			} else if to == len(line) && h.precedes(x, y) {
-				to = p
-			}
+		// x may stand from just after its last predecessor, to just before the first successor after that.
+		from := len(line)
+		for from > 0 && !h.precedes(line[from-1], x) {
+			from--
+		}
+		to := from
+		for to < len(line) && !h.precedes(x, line[to]) {
+			to++
 		}
 		held := initial(key[x])
 		for p := 0; p < min(to, len(line)); p++ {
@@ -83,10 +84,13 @@ func (a *aside) oneByOne(line []int32, h *hardOrder, key, write []int32, initial
 				held = write[y]
 			}
 		}
-		if from > to || held == a.avoid[i] {
+		if held == a.avoid[i] {
 			return nil, misplaced
 		}
 		line = slices.Insert(line, to, x)
+	}
+	if !h.obeyed(line) { // unless hard order is transitive, a successor may stand before a predecessor
+		return nil, misplaced
 	}
 	return line, ""
 }

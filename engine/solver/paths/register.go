@@ -80,8 +80,12 @@ func (h *hardOrder) interval() *order.Clock {
 }
 
 func (h *hardOrder) precedes(a, b int32) bool {
-	return slices.ContainsFunc(h.clocks, func(c *order.Clock) bool { return c.Precedes(a, b) }) ||
-		slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return e.Precedes(a, b) })
+	for _, c := range h.clocks { // a function for each clock would cost as much as the comparison
+		if c.Precedes(a, b) {
+			return true
+		}
+	}
+	return len(h.edges) > 0 && slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return e.Precedes(a, b) })
 }
 
 // obeyed reports whether linearization obeys each of the clocks and lists of edges that make up h.

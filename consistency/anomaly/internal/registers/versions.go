@@ -296,12 +296,19 @@ func Disagreement(e *cores.Explorer) *story.Story {
 // reader comes before whatever replaced its value.
 func Cycle(e *cores.Explorer) *story.Story {
 	g := newVersions(e)
+	successors := map[int32]map[int32]bool{} // by write
+	precedes := func(w, u int32) bool {
+		if successors[w] == nil {
+			successors[w] = g.Successors(w)
+		}
+		return successors[w][u]
+	}
 	var missed []story.Link
 	for _, x := range g.ops {
 		for _, u := range g.ops {
 			if e.SeesLatest && u != x && e.Certain(x) && !e.Blind(x) && e.Certain(u) && e.IsUpdate(u) &&
 				e.View.Key[u] == e.View.Key[x] && !g.mayShow(e.Registers, x, u) &&
-				algo.All(g.from[x], func(w int32) bool { return w != u && g.Path(w, u) != nil }) {
+				algo.All(g.from[x], func(w int32) bool { return w != u && precedes(w, u) }) {
 				missed = append(missed, story.Link{From: x, To: u, Source: scope.Value, Short: "missed it", Missed: true,
 					Why: wording.FromName + " did not see " + wording.ToName + ", so it must come first"})
 			}

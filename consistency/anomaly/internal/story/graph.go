@@ -33,6 +33,20 @@ func (g Graph) Path(a, b int32) []Link {
 	return algo.Map(algo.ShortestPath(a, b, g.arcs), func(arc algo.Arc) Link { return g[arc.From][arc.Label] })
 }
 
+// Successors returns the set of operations to which some path leads from a.
+func (g Graph) Successors(a int32) map[int32]bool {
+	reached := map[int32]bool{}
+	for open := []int32{a}; len(open) > 0; open = open[1:] {
+		for i := range g[open[0]] {
+			if to := g[open[0]][i].To; !reached[to] {
+				reached[to] = true
+				open = append(open, to)
+			}
+		}
+	}
+	return reached
+}
+
 func (g Graph) arcs(x int32, visit func(y, label int32)) {
 	for i := range g[x] {
 		visit(g[x][i].To, int32(i))

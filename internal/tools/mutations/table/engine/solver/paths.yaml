@@ -35,8 +35,8 @@
 
 - rule: What says which value was not there does not stand where it is.
   file: aside.go
-  old: 'if from > to || held == a.avoid[i] {'
-  new: 'if from > to {'
+  old: 'if held == a.avoid[i] {'
+  new: 'if false {'
   test: TestManyKeysEqualSearch
 
 - rule: On one clock what is put back stands before what follows it.
@@ -54,8 +54,8 @@
 
 - rule: What is put back stands after what precedes it.
   file: aside.go
-  old: "\t\t\tif h.precedes(y, x) {"
-  new: "\t\t\tif false {"
+  old: 'from > 0 && !h.precedes(line[from-1], x)'
+  new: 'from > 0'
   test: TestManyKeysEqualSearch
 
 - rule: An answered write that nobody read is moved to make room.
