@@ -482,13 +482,17 @@ func (s *search) crowded() bool {
 		return s.memo.full()
 	}
 	tables := spec.BytesOf(s.Machine)
-	if !s.budget.Forget {
-		return s.memo.held()+tables > s.budget.Memory || s.memo.full()
+	if s.budget.FitsAnyMachine(s.memo.held() + tables) {
+		return false
 	}
-	if tables > s.budget.Memory/8*7 {
+	limit := budget.InBytes(s.budget.Memory)
+	if !s.budget.Forget {
+		return s.memo.held()+tables > limit || s.memo.full()
+	}
+	if tables > limit/8*7 {
 		return true
 	}
-	s.memo.fit(s.budget.Memory - tables)
+	s.memo.fit(limit - tables)
 	return false
 }
 

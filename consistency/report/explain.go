@@ -63,7 +63,7 @@ func (in *Input) explanations() *explanations {
 		}
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
 			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
-			left: in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+			left: in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, budget.DefaultLimit)}
 	}
 	return in.explained
 }

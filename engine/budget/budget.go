@@ -27,6 +27,7 @@ type Budget struct {
 	// States limits the work, in nodes of a search or a like amount. The work counts them itself. 0: no limit.
 	States int64
 	// Memory limits the bytes that the work knows it holds, apart from the limit on the whole heap. 0: no limit.
+	// It may be DefaultLimit.
 	Memory int64
 	// Forget says that the work has all the memory there is. A search that reaches the limit should then drop old
 	// entries of its memo and go on. Without Forget it should stop, and will be run again with more; see Divide.
@@ -127,7 +128,7 @@ func (b Budget) Share(states int64) Budget {
 // Work that exceeds its part stops, and the caller can run it again alone.
 func (b Budget) Divide(workers int) Budget {
 	if workers > 1 && b.Memory > 0 {
-		b.Memory = max(1, b.Memory/int64(workers))
+		b.Memory = max(1, InBytes(b.Memory)/int64(workers))
 		b.Forget = false
 	}
 	return b
@@ -160,7 +161,7 @@ func (b Budget) Spent(states, bytes int64) bool {
 	switch {
 	case b.States > 0 && states > b.States:
 		b.Note(States)
-	case b.Memory > 0 && bytes > b.Memory:
+	case b.Memory > 0 && !b.FitsAnyMachine(bytes) && bytes > InBytes(b.Memory):
 		b.Note(Memory)
 	default:
 		return b.Stopped()

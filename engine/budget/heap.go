@@ -70,13 +70,14 @@ func (h *heapWatcher) setLimits() {
 	}
 	// A collection is slow, so garbage is subtracted only if it could make a difference.
 	h.baseline = allocatedBytes()
-	if h.baseline > h.budget/4 && h.baseline > minHeadroom {
+	budget := InBytes(h.budget)
+	if h.baseline > budget/4 && h.baseline > minHeadroom {
 		h.baseline = collectGarbage()
 	}
 	// A negative argument only reads the limit (GOMEMLIMIT).
 	processLimit := debug.SetMemoryLimit(-1)
-	headroom := max(2*minHeadroom, min(h.budget, processLimit-h.baseline))
-	h.crowdedAbove = max(min(h.budget, processLimit)/4*3, h.baseline+headroom/2)
+	headroom := max(2*minHeadroom, min(budget, processLimit-h.baseline))
+	h.crowdedAbove = max(min(budget, processLimit)/4*3, h.baseline+headroom/2)
 	h.fullAbove = h.crowdedAbove + headroom/8
 }
 
@@ -84,10 +85,13 @@ func (h *heapWatcher) setLimits() {
 func (h *heapWatcher) onTick() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.timer != nil {
-		h.measure()
-		h.timer.Reset(watchInterval)
+	if h.timer == nil {
+		return
 	}
+	if isStillSmall := h.budget == DefaultLimit && h.crowdedAbove == 0 && allocatedBytes() < minHeadroom; !isStillSmall {
+		h.measure()
+	}
+	h.timer.Reset(watchInterval)
 }
 
 // measure updates crowded, and raises an alarm if the heap is full. The alarm comes only if the heap was already

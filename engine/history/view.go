@@ -184,11 +184,26 @@ func (w *words) inOrder(ops, alike []int32) (codes []int32, names []string) {
 func (p *processes) named(ops []int32, nameOf func(code int32) string) (codes []int32, names []string) {
 	var w words
 	codes, old := renumber(p.code, ops, p.count)
-	again := algo.Map(old, func(code int32) int32 { return w.number(nameOf(code)) })
+	names = algo.Map(old, nameOf)
+	if len(names) > 0 && countUp(names) {
+		return codes, names
+	}
+	again := algo.Map(names, w.number)
 	if len(w.names) < len(old) {
 		codes = pick(again, codes)
 	}
 	return codes, w.names
+}
+
+// countUp reports whether names ascend as numbers do, and so all differ. That is much quicker than to hash them, and is so
+// in a log without clients, which has a process for each operation.
+func countUp(names []string) bool {
+	for i := 1; i < len(names); i++ {
+		if cmp.Or(cmp.Compare(len(names[i-1]), len(names[i])), cmp.Compare(names[i-1], names[i])) >= 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // renumber gives codes, of which there are so many distinct ones, the numbers in which

@@ -1,6 +1,10 @@
 package spec
 
-import "pinyon/internal/algo"
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
 
 // Discipline says which element of a container comes out next.
 type Discipline uint8
@@ -75,7 +79,25 @@ type Containers interface {
 type contained struct{ replaying }
 
 // Accesses implements Containers.
-func (c contained) Accesses() *Accesses { return c.accesses(&c.model.container, c.model.access, nil) }
+func (c contained) Accesses() *Accesses {
+	isWhole := c.view == c.whole
+	known := c.wholeAccesses.Load()
+	if known == nil || !isWhole {
+		known = c.accesses(&c.model.container, c.model.access, nil)
+		if !isWhole || len(known.List) > 0 {
+			return known
+		}
+		c.wholeAccesses.Store(known)
+	}
+	// Each caller gets its own columns, so that no strategy can affect the test of its order.
+	a := *known
+	a.Kind = slices.Clone(a.Kind)
+	a.Value = slices.Clone(a.Value)
+	a.Rank = slices.Clone(a.Rank)
+	a.Index = slices.Clone(a.Index)
+	a.List = map[int32][]int32{}
+	return &a
+}
 
 // accesses asks access about every operation, and numbers the elements. k has the discipline and the priorities.
 func (t *machine) accesses(k *Container[any, any], access func(call) Access, initial []any) *Accesses {
@@ -86,6 +108,7 @@ func (t *machine) accesses(k *Container[any, any], access func(call) Access, ini
 	}
 	a.List = map[int32][]int32{}
 	var numbers numbering
+	numbers.expect(n)
 	var values []any // by number; only where they are compared
 	number := func(v any) int32 {
 		x, fresh := numbers.of(v)

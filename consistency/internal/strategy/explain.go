@@ -161,7 +161,7 @@ func (k *cutter) decide(returned int, states int64, search bool) *cut {
 		return d
 	}
 	b := k.share
-	b.States, b.Memory, b.Forget = states, k.c.opts.MaxMemory/4, false
+	b.States, b.Memory, b.Forget = states, budget.InBytes(k.c.opts.MaxMemory)/4, false
 	job, err := k.c.engineTask(b, rules)
 	if err != nil {
 		return d

@@ -113,7 +113,7 @@ func WithDefaults(o Options) Options {
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	o.MaxMemory = cmp.Or(o.MaxMemory, budget.DefaultMemory())
+	o.MaxMemory = cmp.Or(o.MaxMemory, budget.DefaultLimit)
 	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
 	return o
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine/budget"
 	"pinyon/models"
 )
 
@@ -36,6 +37,6 @@ func (o *Options) TimeToCountAnomalies() time.Duration {
 func (o *Options) WithBudget(how models.Options) models.Options {
 	how.Context = o.Parse.Context
 	how.Timeout = o.TimeLeft()
-	how.MaxMemory = cmp.Or(o.Engine.MaxMemory, consistency.DefaultMemory())
+	how.MaxMemory = cmp.Or(o.Engine.MaxMemory, budget.DefaultLimit)
 	return how
 }

@@ -41,6 +41,11 @@ type probeStep struct {
 	isInOrder bool
 }
 
+// isOpen reports whether the step has forgeries, and the model has refused none of an operation with its name.
+func (step probeStep) isOpen(uses map[string]resultUse) bool {
+	return step.forgeries != nil && !uses[step.name].isCompared
+}
+
 // resultUse is what the model does with the results of one operation.
 type resultUse struct {
 	isCompared bool    // it refuses some
@@ -58,16 +63,24 @@ func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict)
 	if m := s.Machine(ctx, s.View.Slice([]int32{0}), false); !spec.Opaque(m) || spec.NamesAnomalies(m) {
 		return nil
 	}
-	p := newResultProbe(s, v)
-	if len(p.calls) == len(p.steps) {
-		return nil
+	// Nearly every model refuses the first forgery, so the others are made only if it does not.
+	var p *resultProbe
+	var uses map[string]resultUse
+	for _, forgeries := range []int{1, sampleSize} {
+		p = newResultProbe(s, v, forgeries)
+		if len(p.calls) == len(p.steps) {
+			return nil
+		}
+		var err error
+		if p.subject, err = c.WithResults(p.calls, p.results); err != nil || p.subject.View.N != len(p.calls) {
+			return nil // the model cannot decode a forged result, so it does look at it
+		}
+		p.machine = spec.Interruptible(p.subject.Machine(ctx, p.subject.View, false))
+		uses = p.run()
+		if !slices.ContainsFunc(p.steps, func(step probeStep) bool { return step.isOpen(uses) }) {
+			return nil
+		}
 	}
-	var err error
-	if p.subject, err = c.WithResults(p.calls, p.results); err != nil || p.subject.View.N != len(p.calls) {
-		return nil // the model cannot decode a forged result, so it does look at it
-	}
-	p.machine = spec.Interruptible(p.subject.Machine(ctx, p.subject.View, false))
-	uses := p.run()
 	for _, name := range algo.SortedKeys(uses) {
 		use := uses[name]
 		// A model must accept any id that the store chooses, and uses it by storing it.
@@ -82,8 +95,8 @@ func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict)
 	return warnings
 }
 
-// newResultProbe chooses the calls and their forged results. v is a pass of s.
-func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
+// newResultProbe chooses the calls, and at most so many forged results for each. v is a pass of s.
+func newResultProbe(s *spec.Subject, v *spec.Verdict, forgeries int) *resultProbe {
 	view := s.View
 	var order []int32
 	for i := range v.Parts {
@@ -116,7 +129,11 @@ func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
 			late = append(late, donors...)
 		}
 		for _, x := range targets {
-			donorsOf[x] = algo.Filter(donors, func(donor int32) bool { return !results.areSame(x, donor) })
+			for _, donor := range donors {
+				if len(donorsOf[x]) < forgeries && !results.areSame(x, donor) {
+					donorsOf[x] = append(donorsOf[x], donor)
+				}
+			}
 		}
 	}
 	add := func(call, result int32) int32 {
@@ -186,7 +203,7 @@ func (results recordedResults) distinct(ops []int32) (firsts []int32) {
 // run tries the forgeries, and returns what it has learned, by the name of the operation.
 func (p *resultProbe) run() map[string]resultUse {
 	uses := map[string]resultUse{}
-	isOpen := func(step probeStep) bool { return step.forgeries != nil && !uses[step.name].isCompared }
+	isOpen := func(step probeStep) bool { return step.isOpen(uses) }
 	stateOf := map[int32]int32{} // by key
 	for i, step := range p.steps {
 		if !slices.ContainsFunc(p.steps[i:], isOpen) {
