@@ -38,7 +38,7 @@ func TestShortKeysGetTheVerdictsOfTheSearch(t *testing.T) {
 				if got.Key != want[i].Key || got.Kind != want[i].Kind || got.Ops != want[i].Ops {
 					t.Errorf("%+v: got %+v, want %+v", shape, got, want[i])
 				}
-				if len(got.Plan) > 0 && got.Plan[0].Decider == "short-keys" {
+				if len(got.Plan) > 0 && got.Plan[0].Decider == "easy-keys" {
 					together++
 				}
 			}

@@ -2,30 +2,32 @@ package engine
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
-// TestCallOrderMemo compares the memo with a Go map. The states come in order at first, and later also out of turn.
-func TestCallOrderMemo(t *testing.T) {
+// TestDeadEnds compares the memo with a Go map. It is reused, and many entries share a hash.
+func TestDeadEnds(t *testing.T) {
 	random := rand.New(rand.NewPCG(46, 4))
+	var memo deadEnds
 	for round := range 20 {
-		var memo callOrderMemo
-		seen := map[[3]int32]bool{}
-		unused := int32(0) // the least state above all that have come
-		for i := range 2000 {
-			state := random.Int32N(unused + 1)
-			if i > 100*round {
-				state += random.Int32N(5) - 2
+		memo.clear()
+		added := map[uint32][]int32{} // by hash: the states
+		keyOf := func(state int32) []int32 { return slices.Repeat([]int32{state}, 1+int(state%3)) }
+		for state := range int32(50 * round) {
+			hash := random.Uint32N(100) * 0x01000193
+			var found []int32
+			for other, key := range memo.withHash(hash) {
+				found = append(found, other)
+				if !slices.Equal(key, keyOf(other)) {
+					t.Fatalf("round %d: state %d has the key %v", round, other, key)
+				}
 			}
-			unused = max(unused, state+1)
-			key := [3]int32{state, random.Int32N(3), random.Int32N(3)}
-			if isNew := memo.insert(key[:]); isNew == seen[key] {
-				t.Fatalf("round %d: insert(%v) = %v", round, key, isNew)
+			if slices.Sort(found); !slices.Equal(found, added[hash]) {
+				t.Fatalf("round %d: found %v, want %v", round, found, added[hash])
 			}
-			seen[key] = true
-		}
-		if memo.count != int64(len(seen)) {
-			t.Errorf("round %d: the count is %d, want %d", round, memo.count, len(seen))
+			memo.add(hash, state, keyOf(state))
+			added[hash] = append(added[hash], state)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // isPlainObject reports whether the subhistory is one object of such a custom model (spec.Opaque), under one interval
@@ -20,22 +21,23 @@ func (j *job) isPlainObject() bool {
 func (j *job) maySearchInCallOrder() bool { return j.firstTry != nil || j.isPlainObject() }
 
 // newCallOrder returns a search in call order, which the caller of Run may have begun.
-func (j *job) newCallOrder() *callOrderSearch {
+func (j *job) newCallOrder() *CallOrder {
 	if j.firstTry != nil {
 		return j.firstTry
 	}
 	v := j.Rules.View
 	c := Calls{
-		Initial: j.Machine.Init(v.Key[0]),
-		Step:    spec.Trying(j.Machine).Try, // a step that the machine does not cache
-		pending: v.Info,
-		idle:    v.Idle,
+		Ops:     algo.Filter(v.Positions(), func(x int32) bool { return !isSet(v.Idle, x) }),
+		Pending: v.Info,
+		Trail:   spec.NumberedTrail(j.Machine, v.Key[0]),
 	}
 	c.In, c.Out, _ = j.fast.Intervals()
 	if j.Eager {
-		c.read = v.Read
+		c.Read = v.Read
 	}
-	return newCallOrderSearch(c)
+	s := &CallOrder{}
+	s.Begin(c)
+	return s
 }
 
 // byCallOrder is the strategy call-order. Once the search has taken more than two states for each placed operation, it
@@ -43,12 +45,12 @@ func (j *job) newCallOrder() *callOrderSearch {
 func (j *job) byCallOrder() (plan.Outcome, error) {
 	const statesPerOp = 2
 	s := j.newCallOrder()
-	res := j.inCallOrder(s, pauseIfSlowerThan(statesPerOp))
+	res := j.inCallOrder(s, func() bool { return s.isSlowerThan(statesPerOp) })
 	if res.Budget == budget.States {
 		if j.seemsRegister() {
 			j.Budget.EndTurn()
 		}
-		res = j.inCallOrder(s, func(*callOrderSearch) bool { return false })
+		res = j.inCallOrder(s, func() bool { return false })
 	}
 	// The caller that began the search may go on with it, to get its longest order.
 	if res.Budget != budget.States && res.Budget != budget.Cancelled {
@@ -62,21 +64,21 @@ func (j *job) byCallOrder() (plan.Outcome, error) {
 
 // inCallOrder runs s until it ends or isEnough returns true. It also ends if memory runs short, since its memo cannot
 // drop old configurations.
-func (j *job) inCallOrder(s *callOrderSearch, isEnough func(*callOrderSearch) bool) Result {
+func (j *job) inCallOrder(s *CallOrder, isEnough func() bool) Result {
 	const reportInterval = 64 // states between two reports of progress, and two looks at the memory
 	shortOfMemory := false
-	reported := s.memo.count
-	res := s.run(j.Budget, func(s *callOrderSearch) bool {
-		if s.memo.count >= reported+reportInterval {
+	reported := s.visited
+	res := s.result(s.run(j.Budget, func() bool {
+		if s.visited >= reported+reportInterval {
 			// Report feeds the display of progress, with the new states and (here 0) the new bytes.
-			j.Budget.Report(s.memo.count-reported, 0)
-			reported = s.memo.count
+			j.Budget.Report(s.visited-reported, 0)
+			reported = s.visited
 			// Crowded says that the heap is nearly full. Spent compares states (here 0) and bytes with the
 			// budget's limits.
-			shortOfMemory = j.Budget.Crowded() || j.Budget.Spent(0, s.memo.bytes()+spec.BytesOf(j.Machine))
+			shortOfMemory = j.Budget.Crowded() || j.Budget.Spent(0, s.deadEnds.bytes()+spec.BytesOf(j.Machine))
 		}
-		return shortOfMemory || isEnough(s)
-	})
+		return shortOfMemory || isEnough()
+	}))
 	if shortOfMemory {
 		res.Budget = j.Budget.Why(0)
 	}
@@ -90,8 +92,6 @@ func (j *job) explainByOrder(res Result) *spec.Explanation {
 	if e := j.retell(); e != nil {
 		return e
 	}
-	// A search that the Porcupine drop-in began (FirstTry) numbers states in its own way, so the state after the
-	// order is computed again.
 	res.DeepestState = j.statesAfter(j.Machine, res.Deepest)
 	return Explain(j.problem(), res, j.Focus)
 }

@@ -53,10 +53,14 @@ func TestCallOrderEqualsBruteForce(t *testing.T) {
 			}
 		}
 		in, out, _ := j.fast.Intervals()
-		c := newCallOrderSearch(Calls{In: in, Out: out, Initial: j.Machine.Init(0), Step: j.Machine.Step, pending: s.View.Info, read: s.View.Read})
+		var c CallOrder
+		c.Begin(Calls{
+			Ops: slices.Clone(s.View.Positions()), In: in, Out: out, Pending: s.View.Info, Read: s.View.Read,
+			Trail: spec.NumberedTrail(j.Machine, 0), MaxAlike: i % 3,
+		})
 		got, pause := Result{Kind: spec.Unknown}, true
 		for got.Kind == spec.Unknown {
-			got = c.run(budget.Budget{}, func(*callOrderSearch) bool { pause = !pause; return pause })
+			got = c.result(c.run(budget.Budget{}, func() bool { pause = !pause; return pause }))
 		}
 		if (got.Kind == spec.Consistent) != want || want && Confirm(j.Task, got.Witness) != nil {
 			t.Fatalf("%v with pauses, but consistent is %v: %v", got.Kind, want, texts(s))

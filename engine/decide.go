@@ -94,7 +94,7 @@ type job struct {
 	plainObject lazy[bool]
 	jitLeads    lazy[bool]
 	realTime    lazy[*order.Clock]
-	firstTry    *callOrderSearch // the search that the caller has begun, or nil; see FirstTry
+	firstTry    *CallOrder // the search that the caller has begun, or nil; see CallOrder.HandOver
 	learned     facts
 }
 

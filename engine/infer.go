@@ -73,6 +73,8 @@ const (
 const (
 	mostLost    = 32
 	inferEffort = 2000
+	// mostLostSteps allows more of those states in a short history, since each operation is tried on each of them.
+	mostLostSteps = 1_000_000
 )
 
 // infer guesses; nil where the machine is no register.
@@ -90,7 +92,7 @@ func infer(v *history.View, m spec.Machine, in, out []int64, b budget.Budget) *i
 	rounds := 4 + 2*bits.Len(uint(writes))
 	for more := true; more; rounds-- {
 		f.sort()
-		if more = false; rounds == 0 || len(f.firsts) > mostLost {
+		if more = false; rounds == 0 || len(f.firsts) > max(mostLost, mostLostSteps/v.N) {
 			return nil
 		}
 		for x := range f.role {

@@ -142,16 +142,18 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
 		return p.decideWithoutFirstTry(b.Context(), m, verbose, anyOperation)
 	}
-	ctx := p.firstTry(b, m)
+	try := p.firstTry(b, m)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
 	explain := verbose && m.Like != ""
 	firstResult := p.result
 	isFinalPass := firstResult.Kind == spec.Consistent && question.AllowsPlainSearch()
 	if isFinalPass || firstResult.Kind == spec.Violation && !explain {
+		try.recycle()
 		return nil
 	}
-	if firstResult.Kind == spec.Consistent {
-		ctx = b.Context() // a search that has ended cannot be continued
+	ctx := b.Context()
+	if firstResult.Kind != spec.Consistent { // a search that has ended cannot be continued
+		ctx = try.search.HandOver(ctx)
 	}
 	if err := p.decideWithEngine(ctx, m, explain, anyOperation); err != nil {
 		return p.decideInCallOrder(b, m, err)
@@ -185,39 +187,6 @@ func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
 		search = resumeFirstTry(ctx, 0, maxStepsForLongestOrder)
 	}
 	p.longest = search.Deepest
-}
-
-// firstTry runs the call-order search for as long as it makes quick progress, and sets p.result, which
-// is Unknown if it gave up. Most partitions are so easy that this takes less time than translating them
-// for the engine. The returned context carries the state of the search, for the engine to continue.
-func (p *partition) firstTry(b budget.Budget, m *Model) context.Context {
-	n := len(p.ops)
-	ctx := b.Context()
-	table := &stateTable{
-		model:            m,
-		alwaysHash:       true, // use path hashes even if the states could be the keys of a Go map
-		states:           make([]state, 0, n+1),
-		previousInBucket: make([]int32, 0, n+1),
-		lastInBucket:     make(map[uint64]int32, n),
-	}
-	// In and Out are the times at which each operation is called and returns.
-	calls := engine.Calls{In: make([]int64, n), Out: make([]int64, n), Initial: table.Number(state{value: m.Init()})}
-	for i := range p.ops {
-		calls.In[i] = p.ops[i].Call
-		calls.Out[i] = p.ops[i].Return
-	}
-	calls.Step = func(stateNumber, op int32) (int32, bool) {
-		defer spec.BlamePanicOn(op)
-		s := table.states[stateNumber]
-		ok, next := m.step(ctx, s.value, p.ops[op].Input, p.ops[op].Output)
-		if !ok {
-			return 0, false
-		}
-		return table.Number(state{value: next, pathHash: s.pathHash + scramble(uint64(op))}), true
-	}
-	result, withSearch := engine.FirstTry(calls, b)
-	p.setResult(result)
-	return withSearch
 }
 
 // maxStepsForLongestOrder bounds the steps of the model that are spent on finding a partition's
@@ -318,7 +287,7 @@ func (p *partition) decideInCallOrder(b budget.Budget, m *Model, engineErr error
 		return engineErr
 	}
 	// The panic may have interrupted the first try in the middle of a step, so the search starts again.
-	result := resumeFirstTry(p.firstTry(b, m), 0, 0)
+	result := resumeFirstTry(p.firstTry(b, m).search.HandOver(b.Context()), 0, 0)
 	if result.Kind == spec.Unknown {
 		return engineErr
 	}

@@ -54,7 +54,7 @@ func newHistory(parts []partition) (*engineHistory, []endpoint) {
 		key := partitionKey(k, len(parts))
 		for i, op := range p.ops {
 			index := len(h.Ops)
-			input := &engineInput{in: op.Input, out: op.Output, pathTerm: scramble(uint64(index))}
+			input := &engineInput{in: op.Input, out: op.Output, pathTerm: algo.Scramble(uint64(index))}
 			if canCompare(op.Input) && canCompare(op.Output) {
 				values := [2]any{op.Input, op.Output}
 				input = cmp.Or(shared[values], input)

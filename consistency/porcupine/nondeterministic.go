@@ -100,16 +100,36 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 		if ctx.Err() != nil {
 			break
 		}
+		var results []any
 		if p.StepContext != nil {
-			next = p.union(next, p.StepContext(ctx, s, in, out))
+			results = p.StepContext(ctx, s, in, out)
 		} else {
-			next = p.union(next, p.Step(s, in, out))
+			results = p.Step(s, in, out)
 		}
+		if _, isOptional := ctx.(optionalStep); isOptional && len(results) > 1 {
+			results = p.changesAmong(results, s)
+		}
+		next = p.union(next, results)
 	}
 	if ctx.Err() != nil {
 		return false, nil
 	}
 	return next != nil, next
+}
+
+// optionalStep is the context of a step that the engine may also leave out, because its operation is pending.
+//
+// Models often say that a write which timed out leads to the old state or the new. But to leave it out gives the old
+// state too, so its step needs only the new one. The sets then stay small, and the engine can recognize a register.
+type optionalStep struct{ context.Context }
+
+// changesAmong returns the results of a step that differ from s, or all of them if none does.
+func (p *powerSet) changesAmong(results []any, s any) []any {
+	isSame := func(result any) bool { return falseIfPanics(func() bool { return p.Equal(result, s) }) }
+	if changes := slices.DeleteFunc(slices.Clone(results), isSame); len(changes) > 0 {
+		return changes
+	}
+	return results
 }
 
 func (p *powerSet) equal(a, b any) bool {
@@ -122,7 +142,7 @@ func (p *powerSet) equal(a, b any) bool {
 // first, or {1, 4} and {2, 3} would collide.
 func (p *powerSet) hash(set any) (sum uint64) {
 	for _, s := range set.([]any) {
-		sum += scramble(p.Hash(s))
+		sum += algo.Scramble(p.Hash(s))
 	}
 	return sum
 }

@@ -39,7 +39,7 @@ func TestEndlessPartitionsDoNotHideAnIllegalOne(t *testing.T) {
 
 // The other searches take turns with the one in call order, but add less than half to the steps of this violation.
 func TestTurnsAddLittleToASteadyRetreat(t *testing.T) {
-	raw, err := gen.Shape{Model: "own-bank", Clients: 8, Ops: 600, Reads: .5, Stale: true, Seed: 1}.History()
+	raw, err := gen.Shape{Model: "own-bank", Clients: 11, Ops: 300, Reads: .5, Stale: true, Seed: 1}.History()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,10 +10,9 @@ package porcupine
 // as the hash. For example, the states after "put a, put b" and "put b, put a" have the same path hash,
 // and Equal decides whether they are the same.
 //
-// That is enough for the first try. The engine must also recognize a state that other operations led to: it finds
-// the reads by seeing which steps leave the state as it was, and it drops guesses about timeouts that lead to the same
-// state. So its tables also look a state up by a hash of its content. That cannot replace the path hash, because Equal
-// may ignore some content.
+// The engine must also recognize a state that other operations led to: it finds the reads by seeing which steps leave
+// the state as it was, and it drops guesses about timeouts that lead to the same state. So its tables also look a state
+// up by a hash of its content. That cannot replace the path hash, because Equal may ignore some content.
 //
 // Unequal states never share a number. Equal states sometimes get different ones, which costs only time.
 
@@ -39,14 +38,6 @@ func (s state) after(op *engineInput, next any) state {
 	return state{value: next, pathHash: s.pathHash + op.pathTerm}
 }
 
-// scramble maps x to a pseudo-random number. It is the output function of the generator SplitMix64.
-func scramble(x uint64) uint64 {
-	x += 0x9e3779b97f4a7c15
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
-	return x ^ x>>31
-}
-
 // A stateTable numbers the states of a Model from 0. It implements spec.States.
 //
 // If == can compare the states, and the model has no Equal, the table is the Go map byValue. Otherwise
@@ -54,9 +45,6 @@ func scramble(x uint64) uint64 {
 // the zero value means "none".
 type stateTable struct {
 	model *Model
-	// alwaysHash uses the hash table even where byValue would do, and includes the path hash even if the
-	// model has a Hash. The first try sets it, since it compares states only after the same operations.
-	alwaysHash bool
 	// cannotHash says that a state was cyclic or too large for contentHash. That is slow to find out, and is likely to
 	// be true of later states too.
 	cannotHash bool
@@ -102,8 +90,6 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 	case equal != nil: // the model's own
 	case !canCompare(s.value):
 		equal = defaultEqual
-	case t.alwaysHash:
-		equal = func(a, b any) bool { return a == b }
 	default:
 		if n, ok := t.byValue[s.value]; ok {
 			return n
@@ -117,9 +103,6 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 	hash := s.pathHash
 	if t.model.Hash != nil {
 		hash = t.model.Hash(s.value)
-		if t.alwaysHash {
-			hash += s.pathHash
-		}
 	}
 	n, bucketSize := t.findInBucket(hash, s, equal)
 	if n < 0 && bucketSize >= maxBucketSize && t.model.Hash == nil {
@@ -128,7 +111,7 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 		hash += content
 		n, _ = t.findInBucket(hash, s, equal)
 	}
-	if n < 0 && !t.alwaysHash && t.model.Hash == nil {
+	if n < 0 && t.model.Hash == nil {
 		n = t.findByContent(s, equal)
 	}
 	if n >= 0 {

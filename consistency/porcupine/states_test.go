@@ -2,16 +2,14 @@ package porcupine
 
 import "testing"
 
-// The engine must notice that different operations lead to one state. The first try has no need to.
-func TestStatesOfDifferentOperationsMergeAfterTheFirstTry(t *testing.T) {
-	for _, isFirstTry := range []bool{false, true} {
-		table := &stateTable{model: &Model{}, alwaysHash: isFirstTry, lastInBucket: map[uint64]int32{}}
-		first := table.Number(state{value: []int{1}, pathHash: 1})
-		other := table.Number(state{value: []int{2}, pathHash: 2})
-		again := table.Number(state{value: []int{1}, pathHash: 3})
-		if other == first || other == again || (again == first) == isFirstTry {
-			t.Errorf("first try: %v; the numbers are %d, %d and %d", isFirstTry, first, other, again)
-		}
+// The engine must notice that different operations lead to one state.
+func TestStatesOfDifferentOperationsMerge(t *testing.T) {
+	table := &stateTable{model: &Model{}, lastInBucket: map[uint64]int32{}}
+	first := table.Number(state{value: []int{1}, pathHash: 1})
+	other := table.Number(state{value: []int{2}, pathHash: 2})
+	again := table.Number(state{value: []int{1}, pathHash: 3})
+	if other == first || again != first {
+		t.Errorf("the numbers are %d, %d and %d", first, other, again)
 	}
 }
 

@@ -37,7 +37,10 @@ func newSubject(m Model, h *engineHistory) (*spec.Subject, error) {
 		model.Items = func(op *engineInput, _ struct{}) (added, returned any) { return m.Items(op.in, op.out) }
 	}
 	if m.StepContext != nil {
-		model.StepContext = func(ctx context.Context, s state, op *engineInput, _ *struct{}) (state, bool) {
+		model.StepContext = func(ctx context.Context, s state, op *engineInput, out *struct{}) (state, bool) {
+			if out == nil {
+				ctx = optionalStep{ctx}
+			}
 			ok, next := m.StepContext(ctx, s.value, op.in, op.out)
 			return s.after(op, next), ok
 		}

@@ -26,13 +26,18 @@ func (t replaying) Replay(order []int32) int {
 func (t *machine) perform(order []int32, stop func() bool) int {
 	var cur int32
 	defer t.blamePanicOnCurrent(&cur)
+	advance := t.advance
+	if inPlace := t.newInPlaceSteps(); inPlace != nil {
+		inPlace.copyState()
+		advance = func(op int32) bool {
+			isLegal, _ := inPlace.advance(op)
+			return isLegal
+		}
+	}
 	for i, op := range order {
-		if cur = op; !t.advance(op) || i&0x3f == 0x3f && stop() {
+		if cur = op; !advance(op) || i&0x3f == 0x3f && stop() {
 			return i
 		}
 	}
 	return len(order)
 }
-
-// StepOnce is Step for a step that will hardly be taken again, and so is not worth caching.
-func (t replaying) StepOnce(state, op int32) (next int32, ok bool) { return trying(t).Try(state, op) }

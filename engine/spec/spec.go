@@ -136,8 +136,9 @@ type Model[S, In, Out any] struct {
 	// "overdraft: account 3 holds only 5". It does not apply to Steps.
 	NamesAnomalies bool
 
-	keyed     *keyedModel[In, Out] // set by ApplyOnDemand and StepOnDemand
-	hasLabels bool                 // set by WithLabels
+	keyed     *keyedModel[In, Out]     // set by ApplyOnDemand and StepOnDemand
+	hasLabels bool                     // set by WithLabels
+	direct    *directSteps[S, In, Out] // set by WithOwnCopies
 
 	_ struct{}
 }

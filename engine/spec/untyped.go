@@ -55,6 +55,8 @@ type untyped struct {
 	init func(s any, start *any, keys []string, key int32)
 	// step moves the cursor of t to the next state, using Apply, Step or StepContext, and reports whether c is legal.
 	step func(t *machine, c call) (ok bool)
+	// directStep is step without a copy of the state, or nil; see WithOwnCopies.
+	directStep func(t *machine, c call) (ok bool)
 	// steps moves the cursor of t to each next state, and returns their numbers.
 	steps    func(t *machine, c call) []int32
 	apply    func(s any, c call) (out any, ok bool) // the output that c should have had
@@ -114,6 +116,8 @@ type cursor struct {
 	load func(n int32)
 	// number returns the number of *state, and gives it one if it is new.
 	number func() int32
+	// newList returns an empty list, in which states can be kept without numbers.
+	newList func() stateList
 }
 
 // provided returns f if has is true, and otherwise nil. It leaves a wrapper nil if the model lacks the function
@@ -148,26 +152,13 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 	})
 	hasStep := m.Apply != nil || m.Step != nil || m.StepContext != nil
-	u.step = provided(hasStep, func(t *machine, c call) (ok bool) {
-		s := t.cursor.state.(*S)
-		in := c.in.(*In)
-		switch out, _ := c.out.(*Out); {
-		case m.Apply != nil:
-			var got Out
-			*s, got, ok = m.Apply(*s, *in)
-			if !ok || out == nil {
-				return ok
-			} else if m.Equal != nil {
-				return m.Equal(got, *out)
-			}
-			return any(got) == any(*out)
-		case m.Step != nil:
-			*s, ok = m.Step(*s, *in, out)
-		default:
-			*s, ok = m.StepContext(t.ctx, *s, *in, out)
-		}
-		return ok
-	})
+	u.step = provided(hasStep, eraseStep(m))
+	if d := m.direct; d != nil && hasStep && !u.slow && *d.of == *stepsOf(m) {
+		direct := *m
+		direct.Apply = d.model.Apply
+		direct.Step = d.model.Step
+		u.directStep = eraseStep(&direct)
+	}
 	u.steps = provided(m.Steps != nil, func(t *machine, c call) (numbers []int32) {
 		s := t.cursor.state.(*S)
 		in, out := unpack[In, Out](c)
@@ -205,6 +196,30 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	eraseCallFunctions(&rest, u)
 	eraseDescriptions(&rest, &u.descriptions)
 	return u
+}
+
+// eraseStep returns untyped.step for m.
+func eraseStep[S, In, Out any](m *Model[S, In, Out]) func(*machine, call) bool {
+	return func(t *machine, c call) (ok bool) {
+		s := t.cursor.state.(*S)
+		in := c.in.(*In)
+		switch out, _ := c.out.(*Out); {
+		case m.Apply != nil:
+			var got Out
+			*s, got, ok = m.Apply(*s, *in)
+			if !ok || out == nil {
+				return ok
+			} else if m.Equal != nil {
+				return m.Equal(got, *out)
+			}
+			return any(got) == any(*out)
+		case m.Step != nil:
+			*s, ok = m.Step(*s, *in, out)
+		default:
+			*s, ok = m.StepContext(t.ctx, *s, *in, out)
+		}
+		return ok
+	}
 }
 
 // eraseResults wraps the functions with which m computes and compares results.
@@ -350,15 +365,23 @@ func newCursor[S any](customStates func() States[S]) cursor {
 		states  []S
 		numbers numbering
 	}
+	newList := func() stateList {
+		var list []S
+		return stateList{
+			put: func(i int32) { list = putAt(list, i, c.state) },
+			get: func(i int32) { c.state = list[i] },
+		}
+	}
 	if customStates != nil {
 		states := customStates()
 		return cursor{
-			state:  &c.state,
-			load:   func(n int32) { c.state = states.State(n) },
-			number: func() int32 { return states.Number(c.state) },
+			state:   &c.state,
+			newList: newList,
+			load:    func(n int32) { c.state = states.State(n) },
+			number:  func() int32 { return states.Number(c.state) },
 		}
 	}
-	return cursor{state: &c.state, load: func(n int32) {
+	return cursor{state: &c.state, newList: newList, load: func(n int32) {
 		c.state = c.states[n]
 		c.loaded = n
 	}, number: func() (n int32) {

@@ -1,5 +1,7 @@
 package algo
 
+import "slices"
+
 // Ring is a doubly linked list of numbers, whose removals can be undone in reverse order (Knuth, "Dancing Links",
 // 2000). A number that was never in the list links to itself, so removing it changes nothing.
 type Ring struct {
@@ -15,6 +17,19 @@ func NewRing(n int, members []int32) Ring {
 		r.Append(x)
 	}
 	return r
+}
+
+// Fill makes r the list of all numbers below n, and reuses its memory.
+func (r *Ring) Fill(n int) {
+	r.next = slices.Grow(r.next[:0], n+1)[:n+1]
+	r.previous = slices.Grow(r.previous[:0], n+1)[:n+1]
+	r.End = int32(n)
+	for x := range r.End {
+		r.next[x] = x + 1
+		r.previous[x+1] = x
+	}
+	r.next[n] = 0
+	r.previous[0] = r.End
 }
 
 // First returns the first number, or End if the list is empty.

@@ -42,7 +42,7 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 	// catch that mistake, the first steps compare the content of the original before and after. govalue.Content
 	// turns a value into bytes, following its pointers.
 	var steps atomic.Int32
-	return withStateCopies(m, func(s S) (S, func()) {
+	copying := withStateCopies(m, func(s S) (S, func()) {
 		if parts&govalue.Pointers == 0 || steps.Load() > watchedSteps {
 			return govalue.Clone(s), func() {}
 		}
@@ -54,6 +54,7 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 			}
 		}
 	})
+	return spec.WithOwnCopies(copying, m)
 }
 
 // watchedSteps is how many steps of a check are watched for modifying a state.

@@ -5,13 +5,45 @@ package govalue
 // protection for a model that only appends (Clip). It also makes an initial state whose maps are ready for use
 // (Empty).
 
-import "reflect"
+import (
+	"reflect"
+	"slices"
+)
 
 // Clone returns a copy of x that shares no slice or map with it. Pointers are
 // kept as they are, since a model may compare them.
 func Clone[T any](x T) T {
 	unshare(reflect.ValueOf(&x).Elem(), true, 0)
 	return x
+}
+
+// Unshare is Clone for the value in the variable v.
+func Unshare(v reflect.Value) { unshare(v, true, 0) }
+
+// IsShallow reports whether t has no pointers, and is made of slices and maps that hold no others, in structs at most.
+func IsShallow(t reflect.Type) bool {
+	switch {
+	case HasPointers(t):
+		return false
+	case !HasCollections(t):
+		return true
+	case t.Kind() == reflect.Struct:
+		return !slices.ContainsFunc(infoOf(t).fields, func(f reflect.StructField) bool { return !IsShallow(f.Type) })
+	}
+	return t.Kind() != reflect.Array && !HasCollections(t.Elem())
+}
+
+// CollectionsIn returns the variables that hold the slices and maps of the variable v, whose type IsShallow.
+func CollectionsIn(v reflect.Value) (collections []reflect.Value) {
+	if v.Kind() == reflect.Map || v.Kind() == reflect.Slice {
+		return []reflect.Value{v}
+	}
+	for _, f := range infoOf(v.Type()).fields {
+		if HasCollections(f.Type) {
+			collections = append(collections, CollectionsIn(fieldOf(v, f))...)
+		}
+	}
+	return collections
 }
 
 // Clip returns x without the spare capacity of its slices, so that appending to them allocates and overwrites
@@ -23,7 +55,7 @@ func Clip(x any) any {
 			return x
 		}
 	case reflect.Struct, reflect.Array:
-		if !hasCollections(v.Type()) {
+		if !HasCollections(v.Type()) {
 			return x
 		}
 	default:
@@ -34,8 +66,11 @@ func Clip(x any) any {
 	return clipped
 }
 
-// hasCollections reports whether a value of type t may contain a slice or a map.
-func hasCollections(t reflect.Type) bool { return infoOf(t).parts&Collections != 0 }
+// HasCollections reports whether a value of type t may contain a slice or a map.
+func HasCollections(t reflect.Type) bool { return infoOf(t).parts&Collections != 0 }
+
+// HasPointers reports whether a value of type t may contain a pointer, a channel or a function.
+func HasPointers(t reflect.Type) bool { return infoOf(t).parts&Pointers != 0 }
 
 // unshare replaces the slices and maps in the variable v with copies. If makeCopies is false, it only clips the
 // slices, and does not look into them or into maps.
@@ -44,14 +79,14 @@ func unshare(v reflect.Value, makeCopies bool, depth int) {
 	switch t := v.Type(); v.Kind() {
 	case reflect.Interface:
 		// The content of an interface cannot be changed in place, so change a copy and put that back.
-		if !v.IsNil() && hasCollections(v.Elem().Type()) {
+		if !v.IsNil() && HasCollections(v.Elem().Type()) {
 			e := addressable(v.Elem())
 			unshare(e, makeCopies, depth)
 			v.Set(e)
 		}
 	case reflect.Struct:
 		for _, f := range infoOf(t).fields {
-			if hasCollections(f.Type) {
+			if HasCollections(f.Type) {
 				unshare(fieldOf(v, f), makeCopies, depth)
 			}
 		}
@@ -84,7 +119,7 @@ func unshare(v reflect.Value, makeCopies bool, depth int) {
 		// The elements may contain collections too.
 		fallthrough
 	case reflect.Array:
-		if hasCollections(t.Elem()) {
+		if HasCollections(t.Elem()) {
 			for i := range v.Len() {
 				unshare(v.Index(i), makeCopies, depth)
 			}

@@ -21,8 +21,11 @@ import (
 // interchangeable: == extended to slices and maps. The bytes hold addresses, so
 // they are valid only while x is reachable.
 func AppendKey[T any](b []byte, x T) []byte {
-	return keyWriter{}.append(b, reflect.ValueOf(&x).Elem(), 0)
+	return AppendKeyOf(b, reflect.ValueOf(&x).Elem())
 }
+
+// AppendKeyOf is AppendKey for the value in the variable v.
+func AppendKeyOf(b []byte, v reflect.Value) []byte { return keyWriter{}.append(b, v, 0) }
 
 // Content is a key that follows pointers, takes a nil slice or map for an empty
 // one, and a time for its instant. It is nil for a cyclic value.

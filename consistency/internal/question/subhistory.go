@@ -70,7 +70,8 @@ func (s *Subhistory) TestOrder(b budget.Budget, ops []int32) error {
 // the clauses then meets them too. The result has the share of each of the Keys. It is nil if the test fails.
 func (q *Question) TestKeysAtOnce(b budget.Budget, find func() []int32) [][]int32 {
 	var ops []int32
-	if q.Split && q.Level.IsLinearizable(q.View) && q.Level.Validity.Over == nil && len(q.Oracles) == 0 && !q.Debug && AllowsPlainSearch() {
+	isPlain := q.Split && q.Level.IsLinearizable(q.View) && q.Level.Validity.Over == nil && !q.Debug && AllowsPlainSearch()
+	if isPlain && (len(q.Oracles) == 0 || !slices.ContainsFunc(q.clauses, q.mustFollow)) {
 		ops = find()
 	}
 	if len(ops) == 0 {

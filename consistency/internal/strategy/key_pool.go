@@ -45,8 +45,8 @@ func (c *checker) decideKeys(needsOneViolation bool) ([]spec.Part, error) {
 	keys := c.question.Keys()
 	p := &keyPool{checker: c, keys: make([]keyCheck, len(keys)), parts: make([]spec.Part, len(keys)), needsOneViolation: needsOneViolation}
 	c.progress.parts.Store(int64(len(keys))) // for reports while the check runs
-	orders := c.passShortKeys()
-	together := []spec.Attempt{{Decider: "short-keys", Kind: spec.Consistent}}
+	orders := c.passEasyKeys()
+	together := []spec.Attempt{{Decider: "easy-keys", Kind: spec.Consistent}}
 	var open []int
 	for i, key := range keys {
 		p.keys[i].task = task{key: key.Name, keep: key.Ops}

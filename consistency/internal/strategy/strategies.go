@@ -124,7 +124,7 @@ func forSingleOrder() []strategy {
 	}, {
 		Name: "keys", Proves: plan.Both, Engines: allButBrute, Final: true,
 		Applies: plan.If((*checker).decidesKeysApart), Run: (*checker).byKeys,
-		Doc: "the history can be split: each key is a subhistory, but many short ones are first tried together (`short-keys`)",
+		Doc: "the history can be split: each key is a subhistory, but easy ones are first tried together, in call order (`easy-keys`)",
 	}, {
 		Name: "each-key", Proves: plan.Violation, Engines: allButBrute,
 		Applies: plan.If((*checker).checksKeysFirst), Run: (*checker).byEachKey,

@@ -48,21 +48,15 @@
 
 - rule: "Call order: a configuration includes its state."
   file: callorder.go
-  old: 's.state, s.rankLimit)'
-  new: '0, s.rankLimit)'
+  old: 'if s.Trail.Same(s.depth, kept) {'
+  new: 'if kept >= 0 {'
   test: TestCallOrderEqualsBruteForce
 
-- rule: "Call order: a configuration includes what it leaves open."
-  file: callorder.go
-  old: 'key = append(key, rank)'
-  new: ''
-  test: TestCallOrderEqualsBruteForce
-
-- rule: "Call order: the first key of a state is compared in full."
+- rule: "Call order: the memo finds only entries with the hash."
   file: callorder_memo.go
-  old: 'if m.hasAt(uint32(m.firstKeys[state]), key) {'
-  new: 'if true {'
-  test: TestCallOrderMemo
+  old: 'uint32(m.slots[i]>>32) == hash && '
+  new: ''
+  test: TestDeadEnds
 
 - rule: A finding is a violation.
   file: contradiction.go

@@ -1,0 +1,38 @@
+package pipeline_test
+
+import (
+	"maps"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// A step may return a map that is not its own, and another may modify its state. That map must stay as it is, however
+// few copies a check makes.
+func TestStepsInPlaceLeaveOtherMapsAlone(t *testing.T) {
+	empty := map[string]int{}
+	model := spec.Model[map[string]int, string, int]{
+		Init: func() map[string]int { return empty },
+		Apply: func(s map[string]int, in string) (map[string]int, int, bool) {
+			if in == "reset" {
+				return empty, 0, true
+			}
+			s[in]++
+			return s, s[in], true
+		},
+	}
+	for last, want := range map[int]spec.Kind{1: spec.Consistent, 2: spec.Violation} {
+		h := &history.Of[string, int]{}
+		results := []int{1, 2, 0, 1, 0, last}
+		for i, in := range []string{"a", "a", "reset", "a", "reset", "a"} {
+			at := int64(10 * i)
+			h.Ops = append(h.Ops, history.Op[string, int]{Process: i % 2, F: in, In: in, Out: results[i], Invoke: at, Return: at + 5})
+		}
+		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
+		if err != nil || r.Kind != want || !maps.Equal(empty, map[string]int{}) {
+			t.Errorf("a last result of %d: %v, %v, and the shared map is %v", last, r, err, empty)
+		}
+	}
+}
