@@ -38,6 +38,7 @@ type job struct {
 	Level   string        `json:"level,omitempty"`
 	Oracles []string      `json:"oracles,omitempty"`
 	DropIn  bool          `json:"drop_in,omitempty"`
+	Public  bool          `json:"public,omitempty"`
 	Whole   bool          `json:"whole,omitempty"`
 	Budget  time.Duration `json:"budget"`
 }
@@ -67,6 +68,9 @@ var tables = []table{{
 	name:    "custom",
 	columns: []string{"typed", "typed, with hints", "drop-in", "Porcupine"},
 	rows: []row{
+		custom("versioned put, 3 clients, 100 operations", gen.Shape{Model: "own-versioned", Ops: 100, Clients: 3}),
+		custom("map with scans, 4 clients, 500 operations", gen.Shape{Model: "own-scans", Ops: 500, Clients: 4}),
+		custom("appends on 5 keys, 5 clients", gen.Shape{Model: "own-appends", Ops: 2000, Clients: 5, Keys: 5}),
 		custom("versioned put, 5 clients, 20,000 operations", gen.Shape{Model: "own-versioned", Ops: 2e4, Clients: 5}),
 		custom("appends on 3,000 keys, 20 clients, 30,000 operations",
 			gen.Shape{Model: "own-appends", Ops: 3e4, Clients: 20, Keys: 3000}),
@@ -128,7 +132,7 @@ func builtIn(name string, s gen.Shape) row {
 	s.Seed = 1
 	s.Reads = .5
 	return row{name: name, verdict: verdictOf(s), shape: &s, checks: []check{
-		benchOne(job{Shape: s, File: historyFile, Budget: limit}),
+		benchOne(job{Shape: s, File: historyFile, Public: true, Budget: limit}),
 		limited("./rivals", historyFile),
 	}}
 }
@@ -139,7 +143,7 @@ func explained(name string, s gen.Shape) row {
 	s.Reads = .5
 	s.Stale = true
 	return row{name: name, verdict: "violation", checks: []check{
-		benchOne(job{Shape: s, Budget: longLimit}),
+		benchOne(job{Shape: s, Public: true, Budget: longLimit}),
 		benchOne(job{Shape: s, Whole: true, Budget: longLimit}),
 	}}
 }
@@ -189,7 +193,7 @@ func wallet(name, verdict string, flags ...string) row {
 
 func long(name, level string, s gen.Shape) row {
 	s.Seed = 1
-	j := job{Shape: s, Level: level, Budget: longLimit}
+	j := job{Shape: s, Level: level, Public: true, Budget: longLimit}
 	return row{name: name, verdict: "consistent", checks: []check{benchOne(j)}}
 }
 

@@ -11,9 +11,9 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"pinyon"
 	"pinyon/bench/replicas"
 	"pinyon/bench/usage"
-	"pinyon/consistency"
 	"pinyon/engine/spec"
 )
 
@@ -57,15 +57,11 @@ func main() {
 }
 
 func byPinyon(m *replicas.Model, h *replicas.History, levelName string) spec.Kind {
-	l, err := consistency.LookupLevel(levelName)
+	r, err := pinyon.Check(context.Background(), h, m.Spec(), pinyon.Options{Level: levelName, Budget: *timeout})
 	if err != nil {
 		log.Fatal(err)
 	}
-	v, err := consistency.Check(context.Background(), h, m.Spec(), l, consistency.Options{Timeout: *timeout, Mute: true})
-	if err != nil {
-		log.Fatal(err)
-	}
-	return v.Kind
+	return r.Kind
 }
 
 func forPorcupine(h *replicas.History) []porcupine.Operation {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"pinyon"
 	"pinyon/bench/usage"
-	"pinyon/consistency"
 	"pinyon/engine/history"
 )
 
@@ -36,17 +36,12 @@ func main() {
 }
 
 func timePinyon(h *history.Of[request, int]) usage.Cost {
-	level, err := consistency.LookupLevel("linearizable")
-	if err != nil {
-		log.Fatal(err)
-	}
-	options := consistency.Options{Timeout: *timeout, Mute: true}
 	return usage.Measure(func() string {
-		v, err := consistency.Check(context.Background(), h, onDemandModel(), level, options)
+		r, err := pinyon.Check(context.Background(), h, onDemandModel(), pinyon.Options{Budget: *timeout})
 		if err != nil {
 			log.Fatal(err)
 		}
-		return v.Kind.String()
+		return r.Kind.String()
 	})
 }
 

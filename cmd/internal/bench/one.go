@@ -41,6 +41,8 @@ type benchJob struct {
 	Budget    time.Duration `json:"budget,omitempty"`
 	MaxStates int64         `json:"max_states,omitempty"`
 	DropIn    bool          `json:"drop_in,omitempty"` // a model of package own goes through Porcupine's API
+	// Public times pinyon.CheckRaw, with all that it does around the engine, in place of the engine alone.
+	Public bool `json:"public,omitempty"`
 	// Whole times the check command on a file, with Flags and the model in YAML, if any. want
 	// is the verdict that it must have, or "".
 	Whole bool     `json:"whole,omitempty"`
@@ -96,6 +98,8 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 		}
 	case users:
 		timed, err = prepareCustomCheck(ctx, h, &job)
+	case job.Public:
+		timed = publicCheck(ctx, h, &job)
 	default:
 		timed, err = builtinCheck(ctx, h, &job)
 	}
@@ -150,6 +154,20 @@ func parseJob(text string) (job benchJob, err error) {
 
 // benchedCheck is a check whose history is ready.
 type benchedCheck = func() (*spec.Verdict, error)
+
+// publicCheck is builtinCheck through the function that users call.
+func publicCheck(ctx context.Context, h *history.Raw, job *benchJob) benchedCheck {
+	o := pinyon.Options{
+		Level: job.Level, Oracles: append([]string{"none"}, job.Oracles...), Budget: job.Budget, Allow: remark.AllWarnings(),
+	}
+	return func() (*spec.Verdict, error) {
+		r, err := pinyon.CheckRaw(ctx, h, o)
+		if err != nil {
+			return nil, err
+		}
+		return r.Report.Verdict, nil
+	}
+}
 
 // builtinCheck prepares the check of a history whose header names its model.
 func builtinCheck(ctx context.Context, h *history.Raw, job *benchJob) (benchedCheck, error) {
