@@ -238,7 +238,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "cells", subject: of(gen.Shape{Model: "rw-register", Keys: 9}), level: "real-time-writes"},
 		{name: "versions", subject: bind(entry("versioned-kv"), versions), level: "linearizable"},
 		{name: "few values", subject: of(gen.Shape{Model: "register", Values: 3}), level: "linearizable"},
-		{name: "own model", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 3, Clients: 8}), false), level: "linearizable"},
+		{name: "own model", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 30, Clients: 16}), false), level: "linearizable"},
 		{name: "own model, stale", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 30, Stale: true}), false), level: "linearizable"},
 		{name: "three elements", subject: of(gen.Shape{Model: "queue", Values: 3}), level: "linearizable"},
 		{name: "repeated elements", subject: of(gen.Shape{Model: "queue", Clients: 12, Values: 100}), level: "linearizable"},

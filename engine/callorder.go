@@ -144,8 +144,9 @@ func (s *CallOrder) run(b budget.Budget, pause func() bool) (_ spec.Kind, ranOut
 	const stepsPerQuestion = 16
 	charged := s.steps
 	takesTurns := b.TakesTurns()
-	for s.remaining > 0 {
-		asksBudget := takesTurns || s.steps >= charged+stepsPerQuestion
+	// It always asks first, since an interrupted step has cost the search a candidate, after which it must not go on.
+	for isFirst := true; s.remaining > 0; isFirst = false {
+		asksBudget := isFirst || takesTurns || s.steps >= charged+stepsPerQuestion
 		if asksBudget {
 			b.Charge((s.steps - charged) * (workPerTry + s.StepWork))
 			charged = s.steps

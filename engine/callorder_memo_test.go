@@ -1,9 +1,13 @@
 package engine
 
 import (
+	"context"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
 )
 
 // TestDeadEnds compares the memo with a Go map. It is reused, and many entries share a hash.
@@ -29,5 +33,47 @@ func TestDeadEnds(t *testing.T) {
 			memo.add(hash, state, keyOf(state))
 			added[hash] = append(added[hash], state)
 		}
+	}
+}
+
+// fixedTrail has one state, in which every operation is legal.
+type fixedTrail struct{ isInterrupted bool }
+
+func (t *fixedTrail) Step(_, _ int32) (isLegal, isUnchanged bool) {
+	if t.isInterrupted {
+		panic(spec.ErrInterrupted)
+	}
+	return true, true
+}
+func (*fixedTrail) Keep(int32) int32     { return 0 }
+func (*fixedTrail) Same(_, _ int32) bool { return true }
+func (*fixedTrail) Hash(int32) uint64    { return 0 }
+
+func searchOfOne(trail spec.Trail) *CallOrder {
+	s := &CallOrder{}
+	s.Begin(Calls{Ops: []int32{0}, In: []int64{0}, Out: []int64{1}, Trail: trail, MaxAlike: 1})
+	return s
+}
+
+// Two sets of operations may have one hash.
+func TestADeadEndNeedsTheSameOperations(t *testing.T) {
+	for rankLimit, want := range []bool{true, false} {
+		s := searchOfOne(&fixedTrail{})
+		s.deadEnds.add(s.memoHash, 0, []int32{int32(rankLimit)})
+		if isFound, _ := s.findDeadEnd(); isFound != want {
+			t.Errorf("with %d operations placed in the dead end, found is %v", rankLimit, isFound)
+		}
+	}
+}
+
+func TestAnInterruptedSearchProvesNoViolation(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	b, end := budget.Start(ctx, 0, 0, 0)
+	defer end()
+	s := searchOfOne(&fixedTrail{isInterrupted: true})
+	first := s.FirstTry(b)
+	cancel()
+	if again := ResumeFirstTry(s.HandOver(ctx), b, 0); first.Kind != spec.Unknown || again.Kind != spec.Unknown {
+		t.Errorf("got %v, and then %v", first.Kind, again.Kind)
 	}
 }

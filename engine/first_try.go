@@ -30,7 +30,9 @@ func (s *CallOrder) AppendEasyOrder(ops []int32, b budget.Budget, statesPerOp in
 
 // FirstTry searches for as long as that is cheaper than making a Task. The Result is unknown if it gives up.
 func (s *CallOrder) FirstTry(b budget.Budget) Result {
-	return s.runOutsidePlan(b, func() bool { return !s.isSteady() })
+	// Nothing watches the memory here, so a long retreat is left to the Task too.
+	mostStates := 16*int64(len(s.Ops)) + 1<<18
+	return s.runOutsidePlan(b, func() bool { return !s.isSteady() || s.visited > mostStates })
 }
 
 // HandOver returns a context under which the first Task continues this search, and so must have the same operations.

@@ -205,7 +205,7 @@ var cases = []benchCase{
 		}, timeoutsExpire),
 	},
 	{
-		name: "custom checksum, timeouts", needs: []string{"subhistory/short-limits"},
+		name: "slow checksum, timeouts", needs: []string{"subhistory/short-limits"}, model: slowChecksum,
 		history: generated(gen.Shape{Model: "own-checksum", Clients: 2, Ops: 600, Reads: 0.5, Crash: 0.1}),
 	},
 
@@ -305,10 +305,6 @@ var cases = []benchCase{
 	},
 
 	// Custom models, of which the engine sees only a step function.
-	{
-		name: "custom bank, no reads", needs: []string{"subhistory/call-order"},
-		history: generated(gen.Shape{Model: "own-bank", Clients: 16, Ops: 600}),
-	},
 	{
 		name: "custom register", needs: []string{"subhistory/inferred-register"}, model: customRegister,
 		history: generated(gen.Shape{Model: "register", Clients: 16, Ops: 300, Reads: 0.4, Stale: true}),

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/bench/gen"
+	"pinyon/bench/own"
 	"pinyon/bench/replicas"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -156,6 +157,23 @@ func loggingRegister(h *history.Raw) (*spec.Subject, error) {
 		Learns:  true,     // a state may be only what is known of the object
 		Unknown: &state{}, // the state in which nothing is known
 	})
+}
+
+// slowChecksum binds a history to the checksum of package own, as a model whose steps may be slow. Its keys then get no
+// first try, which would pass the easier ones before any strategy.
+func slowChecksum(h *history.Raw) (*spec.Subject, error) {
+	typed, err := own.Decode(h)
+	if err != nil {
+		return nil, err
+	}
+	return spec.Erase(typed, withStepContext(own.Checksum.Typed("checksum")))
+}
+
+func withStepContext[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In, Out] {
+	step := m.Step
+	m.Step = nil
+	m.StepContext = func(_ context.Context, s S, in In, out *Out) (S, bool) { return step(s, in, out) }
+	return m
 }
 
 // customChecksum binds a history to a model whose state is a checksum of all inputs so far. An operation without

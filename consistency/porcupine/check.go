@@ -151,9 +151,11 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 		try.recycle()
 		return nil
 	}
-	ctx := b.Context()
-	if firstResult.Kind != spec.Consistent { // a search that has ended cannot be continued
-		ctx = try.search.HandOver(ctx)
+	withSearch := try.search.HandOver(b.Context())
+	ctx := withSearch
+	// A search that has ended cannot be continued. Nor can one whose steps differ from the engine's; see optionalStep.
+	if firstResult.Kind == spec.Consistent || m.stepsSets() {
+		ctx = b.Context()
 	}
 	if err := p.decideWithEngine(ctx, m, explain, anyOperation); err != nil {
 		return p.decideInCallOrder(b, m, err)
@@ -162,20 +164,20 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 		p.result = firstResult // only the explanation ran out of time
 	}
 	if verbose && p.result.Kind != spec.Consistent && firstResult.Kind != spec.Consistent {
-		p.findLongestOrder(ctx, m)
+		p.findLongestOrder(b.Context(), withSearch, m)
 	}
 	return nil
 }
 
-// findLongestOrder sets p.longest for a partition that has not passed, by continuing the call-order search that ctx
-// carries. If that search ends, its longest order shows where a violation is. Otherwise the engine is asked to
+// findLongestOrder sets p.longest for a partition that has not passed, by continuing the call-order search that
+// withSearch carries. If that search ends, its longest order shows where a violation is. Otherwise the engine is asked to
 // explain the violation, which takes several further checks.
-func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
+func (p *partition) findLongestOrder(ctx, withSearch context.Context, m *Model) {
 	var timeout time.Duration
 	if deadline, ok := ctx.Deadline(); ok {
 		timeout = time.Until(deadline) / 2 // the other half is for the explanation
 	}
-	search := resumeFirstTry(ctx, timeout, maxStepsForLongestOrder)
+	search := resumeFirstTry(withSearch, timeout, maxStepsForLongestOrder)
 	if search.Kind == spec.Unknown && p.result.Kind == spec.Violation && p.result.Explain == nil {
 		again := partition{ops: p.ops, globalPosition: p.globalPosition}
 		// The verdict stands if this check fails or runs out of time.
@@ -184,7 +186,7 @@ func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
 		}
 	}
 	if search.Budget == budget.Time {
-		search = resumeFirstTry(ctx, 0, maxStepsForLongestOrder)
+		search = resumeFirstTry(withSearch, 0, maxStepsForLongestOrder)
 	}
 	p.longest = search.Deepest
 }

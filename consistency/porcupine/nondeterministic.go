@@ -7,6 +7,7 @@ package porcupine
 
 import (
 	"context"
+	"reflect"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -95,6 +96,10 @@ func (p *powerSet) union(set, more []any) []any {
 // step reports whether the operation is legal in some state of set, and returns all states that it may
 // lead to. Once ctx is done it gives up and reports false, which the check then ignores.
 func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
+	optional, isOptional := ctx.(optionalStep)
+	if isOptional {
+		ctx = optional.Context // the user's step may pass it on to other models
+	}
 	var next []any
 	for _, s := range set.([]any) {
 		if ctx.Err() != nil {
@@ -106,8 +111,8 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 		} else {
 			results = p.Step(s, in, out)
 		}
-		if _, isOptional := ctx.(optionalStep); isOptional && len(results) > 1 {
-			results = p.changesAmong(results, s)
+		if isOptional && len(results) > 1 {
+			results = changesAmong(results, s)
 		}
 		next = p.union(next, results)
 	}
@@ -123,9 +128,15 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 // state too, so its step needs only the new one. The sets then stay small, and the engine can recognize a register.
 type optionalStep struct{ context.Context }
 
+// stepsSets reports whether m has the step that ToModel gave it.
+func (m *Model) stepsSets() bool {
+	return reflect.ValueOf(m.StepContext).Pointer() == reflect.ValueOf(new(powerSet).step).Pointer()
+}
+
 // changesAmong returns the results of a step that differ from s, or all of them if none does.
-func (p *powerSet) changesAmong(results []any, s any) []any {
-	isSame := func(result any) bool { return falseIfPanics(func() bool { return p.Equal(result, s) }) }
+func changesAmong(results []any, s any) []any {
+	// The model's Equal will not do, since it may ignore what the operations so far determine, such as their number.
+	isSame := func(result any) bool { return reflect.DeepEqual(result, s) }
 	if changes := slices.DeleteFunc(slices.Clone(results), isSame); len(changes) > 0 {
 		return changes
 	}

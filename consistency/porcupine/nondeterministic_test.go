@@ -45,3 +45,20 @@ func TestWritesThatMayHaveHappened(t *testing.T) {
 		}
 	}
 }
+
+// A result that Equal takes for the old state need not be that state.
+func TestOnlyTheSameContentIsNoChange(t *testing.T) {
+	type state struct{ value, attempts int }
+	register := (&NondeterministicModel{
+		Init:  func() []any { return []any{state{}} },
+		Equal: func(a, b any) bool { return a.(state).value == b.(state).value },
+		Step: func(s, input, _ any) []any {
+			return []any{state{s.(state).value, s.(state).attempts + input.(int)}, state{7, 1}}
+		},
+	}).ToModel()
+	for attempts, want := range []int{1, 2} {
+		if _, next := register.StepContext(optionalStep{t.Context()}, register.Init(), attempts, nil); len(next.([]any)) != want {
+			t.Errorf("with %d attempts, the next states are %v", attempts, next)
+		}
+	}
+}

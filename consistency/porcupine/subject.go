@@ -37,8 +37,9 @@ func newSubject(m Model, h *engineHistory) (*spec.Subject, error) {
 		model.Items = func(op *engineInput, _ struct{}) (added, returned any) { return m.Items(op.in, op.out) }
 	}
 	if m.StepContext != nil {
+		stepsSets := m.stepsSets()
 		model.StepContext = func(ctx context.Context, s state, op *engineInput, out *struct{}) (state, bool) {
-			if out == nil {
+			if out == nil && stepsSets {
 				ctx = optionalStep{ctx}
 			}
 			ok, next := m.StepContext(ctx, s.value, op.in, op.out)

@@ -99,7 +99,7 @@ func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b 
 	b = Budget{States: states, Memory: memory, Forget: true, givenStates: states, shared: s}
 	if outer, ok := ctx.Value(heapKey{}).(*heapWatcher); ok && outer.budget > 0 {
 		s.heap = outer
-		if memory <= 0 || memory > outer.budget {
+		if memory <= 0 || memory == DefaultLimit || memory > InBytes(outer.budget) {
 			b.Memory = outer.budget
 		}
 		return b.Renew(), finish

@@ -78,6 +78,9 @@ func (s *inPlaceSteps) advance(op int32) (isLegal, isReplaced bool) {
 			s.copyState()
 			return true, true
 		}
+		if collection.Kind() == reflect.Slice { // as in a copy, or the next append could overwrite what its step still reads
+			collection.SetCap(collection.Len())
+		}
 	}
 	return true, false
 }

@@ -92,7 +92,7 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 	case Glance:
 		meter.Limit = left / 3
 	case Peek:
-		meter.Limit = min(meter.Limit, leastWork/16+workOf(s, nil))
+		meter.Limit = min(left/3, leastWork/16+workOf(s, nil))
 	case Guided:
 		meter.Limit = min(meter.Limit, max(leastWork/4, workOf(s, nil)*3/2))
 	}

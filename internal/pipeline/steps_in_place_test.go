@@ -2,6 +2,7 @@ package pipeline_test
 
 import (
 	"maps"
+	"slices"
 	"testing"
 
 	"pinyon"
@@ -33,6 +34,28 @@ func TestStepsInPlaceLeaveOtherMapsAlone(t *testing.T) {
 		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
 		if err != nil || r.Kind != want || !maps.Equal(empty, map[string]int{}) {
 			t.Errorf("a last result of %d: %v, %v, and the shared map is %v", last, r, err, empty)
+		}
+	}
+}
+
+// A step that appends must not overwrite the slice that it was given, even if an earlier step has left room in it.
+func TestStepsInPlaceGetNoSpareCapacity(t *testing.T) {
+	model := spec.Model[[]int, int, int]{
+		Init: func() []int { return []int{5, 9} },
+		Apply: func(s []int, in int) (next []int, greatest int, ok bool) {
+			if next = s[:len(s)-1]; in > 0 {
+				next = append(s, in)
+				slices.Sort(next)
+			}
+			return next, s[len(s)-1], true
+		},
+	}
+	for last, want := range map[int]spec.Kind{5: spec.Consistent, 1: spec.Violation} {
+		h := &history.Of[int, int]{Ops: []history.Op[int, int]{
+			{F: "pop", Out: 9, Invoke: 0, Return: 1}, {F: "push", In: 1, Out: last, Invoke: 2, Return: 3},
+		}}
+		if r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{}); err != nil || r.Kind != want {
+			t.Errorf("a last result of %d: %v, %v", last, r, err)
 		}
 	}
 }

@@ -52,6 +52,12 @@
   new: 'if kept >= 0 {'
   test: TestCallOrderEqualsBruteForce
 
+- rule: "Call order: a configuration includes its operations."
+  file: callorder.go
+  old: 'if !slices.Equal(key, other) {'
+  new: 'if len(other) == 0 {'
+  test: TestADeadEndNeedsTheSameOperations
+
 - rule: "Call order: the memo finds only entries with the hash."
   file: callorder_memo.go
   old: 'uint32(m.slots[i]>>32) == hash && '
