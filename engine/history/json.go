@@ -10,9 +10,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// A small strict JSON reader. encoding/json cannot serve here: it accepts
-// repeated members, repairs broken UTF-8, and does not say at which column a
-// well-formed but wrong member stands.
+// A small strict JSON reader. It builds a Value directly from the text, which makes the native format faster to read
+// than with encoding/json/jsontext.
 
 // SyntaxError says where in a text the JSON (or EDN) grammar is broken.
 type SyntaxError struct {
