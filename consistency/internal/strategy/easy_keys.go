@@ -22,7 +22,7 @@ const (
 )
 
 // passEasyKeys returns, by key, the tested order of each key that passes easily. The result may be nil. It uses one
-// goroutine, and so leaves out models whose steps are known to be slow.
+// goroutine, and so leaves out most models whose steps are known to be slow.
 func (c *checker) passEasyKeys() (orders [][]int32) {
 	if c.engine.Has(plan.Auto) && !c.budget.TakesTurns() {
 		c.budget.Run(func() { // the engine will say so if the budget runs out, or the model panics
@@ -64,20 +64,36 @@ func (c *checker) orderToFollow() (in, out []int64, ok bool) {
 	return clock.In, clock.Out, true
 }
 
+// trailsOn returns a function that starts the trail of a key, or nil if the model does not suit a first try.
+func (c *checker) trailsOn(m spec.Machine) func(key int32) spec.Trail {
+	if trail := spec.NewGuessingTrail(m); trail != nil {
+		return func(key int32) spec.Trail {
+			trail.Start(key)
+			return trail
+		}
+	}
+	// A model program does better with the batches of the engine, unless the writes that timed out pile up there.
+	isOneObject := len(c.view.KeyName) == 1 && !c.subject.OnDemand
+	if c.subject.Traits.IsProgram() && isOneObject && spec.Opaque(m) && slices.Contains(c.view.Info, true) {
+		return func(key int32) spec.Trail { return spec.NumberedTrail(m, key) }
+	}
+	return nil
+}
+
 // orderEasyKeys returns one order of the operations of the keys that pass easily. It stops if most are hard.
 func (c *checker) orderEasyKeys() []int32 {
 	defer spec.BlamePanicOn(0) // the caller discards the error, so any operation will do
 	v := c.view
 	m := spec.Interruptible(c.subject.Machine(c.budget.Context(), v, false))
-	trail := spec.NewGuessingTrail(m)
-	if trail == nil {
+	trailOf := c.trailsOn(m)
+	if trailOf == nil {
 		return nil
 	}
 	keys, statesPerOp := c.keysToTry(m)
 	if keys == nil {
 		return nil
 	}
-	calls := engine.Calls{Pending: v.Info, Read: v.Read, Trail: trail, MaxAlike: 4}
+	calls := engine.Calls{Pending: v.Info, Read: v.Read, MaxAlike: 4}
 	var ok bool
 	if calls.In, calls.Out, ok = c.orderToFollow(); !ok {
 		return nil
@@ -96,7 +112,7 @@ func (c *checker) orderEasyKeys() []int32 {
 			continue
 		}
 		order.SortBy(calls.Ops, v.Call)
-		trail.Start(v.Key[calls.Ops[0]])
+		calls.Trail = trailOf(v.Key[calls.Ops[0]])
 		search.Begin(calls)
 		first := len(merged)
 		if merged, ok = search.AppendEasyOrder(merged, c.budget, statesPerOp); !ok {
