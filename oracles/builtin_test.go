@@ -139,7 +139,7 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 			}
 			var count, found [2]int
 			for range *builtinRuns {
-				v := hinted(r, info.Hints, 8)
+				v := hinted(r, withoutStarts(info.Hints), 8)
 				x, errX := apply(file, v)
 				y, errY := apply(native, v)
 				if errX != nil || errY != nil {
@@ -225,4 +225,10 @@ func described(v *history.View) string {
 		b.WriteString("\n")
 	}
 	return b.String()
+}
+
+// withoutStarts leaves out the optional hint start_ts, which neither a file nor an order of operations can express.
+// TestStartTimestampsAgreeWithAllOrders has the reference for it.
+func withoutStarts(hints []string) []string {
+	return slices.DeleteFunc(slices.Clone(hints), func(name string) bool { return name == "start_ts" })
 }

@@ -282,7 +282,7 @@ func againstDefinition(t *testing.T, g *run, name, level string, k int) ruling {
 			t.Fatal(err)
 		}
 	}
-	s := subject(t, g.history(info.Hints))
+	s := subject(t, g.history(withoutStarts(info.Hints)))
 	ruled, d, err := byDefinition(s, name, level, f)
 	if err != nil {
 		t.Fatal(err)
