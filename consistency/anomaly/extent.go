@@ -33,6 +33,8 @@ type Extent struct {
 	// or else the last to return of the operations that conflict.
 	First Op `json:"first"`
 	Last  Op `json:"last"`
+	// Cases has the index into the history of each case.
+	Cases []int32 `json:"-"`
 
 	// Fault preceded First, which does not prove it to be the cause. Of the faults that were active while First ran, it
 	// is the last to begin, but one that singles out the node of First is preferred. If none was active, it is the last
@@ -79,27 +81,34 @@ func (a *Anomaly) Showing() Op {
 
 func byEnd(a, b Op) int { return cmp.Or(cmp.Compare(a.End(), b.End()), cmp.Compare(a.At, b.At)) }
 
-// StaleExtent returns the extent of the stale reads that the level forbids, if a is about such reads. Otherwise, or if
-// the reads cannot be measured, it returns nil. c must have explained a.
-func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
+// ForbiddenReads returns the reads that are staler than the level allows, as positions in the Subject's View. It
+// returns nil if the level sets no such limit, or if the reads cannot be measured.
+func (c *Case) ForbiddenReads(ctx context.Context) (forbidden []int32) {
 	b, end := budget.Start(ctx, 0, 0, 0)
 	defer end()
 	c.shared.Budget = b
 	reads := c.current().MeasureReads()
-	v := c.Subject.View
-	var stale []Op
 	for x, age := range reads.Ages {
 		lag := history.Lag{Time: time.Duration(age.Time), Versions: int64(age.Versions)}
 		if age.Versions > 0 && lag.Exceeds(reads.Allowed) {
-			stale = append(stale, c.outline(int32(x)))
+			forbidden = append(forbidden, int32(x))
 		}
 	}
+	return forbidden
+}
+
+// StaleExtent returns the extent of the stale reads that the level forbids, if a is about such reads. Otherwise, or if
+// the reads cannot be measured, it returns nil. c must have explained a.
+func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
+	stale := algo.Map(c.ForbiddenReads(ctx), c.outline)
+	reads := c.shared.MeasureReads() // ForbiddenReads has made this measurement, and it is kept
+	v := c.Subject.View
 	shown := a.Showing()
 	complete := reads.Complete
 	switch {
 	case slices.ContainsFunc(stale, func(op Op) bool { return op.At == shown.At }):
-	case stale != nil && a.Name == Inversion: // the write that it missed was not acknowledged yet
-	case stale != nil && a.Name == StaleRead && shown.Culprit: // it takes more than the measurement to show this one
+	case len(stale) > 0 && a.Name == Inversion: // the write that it missed was not acknowledged yet
+	case len(stale) > 0 && a.Name == StaleRead && shown.Culprit: // it takes more than the measurement to show this one
 		stale = append(stale, shown)
 		complete = false
 	default:
@@ -184,6 +193,7 @@ func (c *Case) extentOf(name Name, cases []Op) *Extent {
 		Nodes: countByNode(cases),
 		First: inFull(slices.MinFunc(cases, byEnd)),
 		Last:  inFull(slices.MaxFunc(cases, byEnd)),
+		Cases: algo.Map(cases, func(op Op) int32 { return op.At }),
 	}
 	if c.About != nil {
 		all := faults.Read(c.About)

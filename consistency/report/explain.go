@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pinyon/consistency"
@@ -32,6 +33,8 @@ type explanations struct {
 	memory  int64
 	holds   holdsNote
 	holding sync.Once
+
+	lead atomic.Pointer[spec.Part] // see Input.leadingViolation
 
 	extent        *anomaly.Extent // see Input.Extent
 	extending     sync.Once

@@ -86,6 +86,19 @@ func (in *Input) ReadAges() (ages []consistency.Age) {
 	return ages
 }
 
+// ForbiddenReads returns the reads that are known to be staler than the level allows, as positions in the Subject's
+// View. The leading violation may be another anomaly. It returns nil if there is no violation, if that casts doubt on
+// the hints by which reads are measured, or if operations have been discarded.
+func (in *Input) ForbiddenReads() (reads []int32) {
+	a := in.Anomaly(in.FirstViolation())
+	if a == nil || blamesHints(a) || in.Stream.isPartial() {
+		return nil
+	}
+	x := in.explanations()
+	x.spend(in.Context, func(ctx context.Context) { reads = x.of.ForbiddenReads(ctx) })
+	return reads
+}
+
 // Onset returns the earliest time at which the anomaly that reports lead with is known to have shown. found is false if
 // no violation is explained.
 func (in *Input) Onset() (at int64, found bool) {

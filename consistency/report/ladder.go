@@ -11,6 +11,32 @@ import (
 	"pinyon/internal/phrase"
 )
 
+// A LevelRow is the verdict of one level, in the table of --level all.
+type LevelRow struct {
+	Level string // with the oracles that it was checked with
+	Kind  spec.Kind
+	Note  string // how the verdict was reached, or why there is none; may be ""
+}
+
+// LevelTable returns the verdict of every level, and the lines that sum them up. Both are nil without a Ladder.
+func (in *Input) LevelTable() (rows []LevelRow, summary []string) {
+	l := in.Ladder
+	if l == nil {
+		return nil, nil
+	}
+	if in.transactional() {
+		l = isolationOnly(*l)
+	}
+	for _, r := range l.Rungs {
+		rows = append(rows, LevelRow{Level: rungName(r), Kind: r.Kind, Note: rungNote(r)})
+	}
+	summary = ladderSummary(l)
+	if in.transactional() { // the other lines are about single operations
+		summary = summary[:1]
+	}
+	return rows, summary
+}
+
 // ladder lists every level's verdict, the strongest that allow the history, and
 // by how much the bounded ones must be relaxed.
 func (t *text) ladder() {
@@ -18,23 +44,24 @@ func (t *text) ladder() {
 	if l == nil {
 		return
 	}
-	if t.in.transactional() {
-		l = isolationOnly(*l)
-	}
+	rows, summary := t.in.LevelTable()
 	width := 0
-	for _, r := range l.Rungs {
-		width = max(width, len(rungName(r)))
+	for _, r := range rows {
+		width = max(width, len(r.Level))
 	}
 	t.line("every level:")
-	for _, r := range l.Rungs {
-		t.line("  %-*s  %s", width, rungName(r), rungWords(r))
+	for _, r := range rows {
+		verdict := r.Kind.String()
+		if r.Kind == spec.Violation {
+			verdict = strings.ToUpper(verdict)
+		}
+		t.line("  %-*s  %s", width, r.Level, phrase.JoinNonEmpty("  ", verdict, r.Note))
+	}
+	for _, s := range summary {
+		t.line("%s", s)
 	}
 	if t.in.transactional() {
-		t.line("%s", ladderSummary(l)[0])
 		return
-	}
-	for _, s := range ladderSummary(l) {
-		t.line("%s", s)
 	}
 	t.staleness()
 	if m := t.in.Staleness; len(l.Oracles) == 0 && m.Lags != nil && len(m.Oracles) > 0 && !m.Asked {
@@ -49,23 +76,19 @@ func (t *text) ladder() {
 // rungName names a level with the oracles that it was checked with.
 func rungName(r consistency.Rung) string { return claim{level: r.Level, oracles: r.Oracles}.String() }
 
-// rungWords says what one level answered, and how.
-func rungWords(r consistency.Rung) string {
-	word := r.Kind.String()
-	if r.Kind == spec.Violation {
-		word = strings.ToUpper(word)
-	}
+// rungNote says how one level got its verdict, or is "".
+func rungNote(r consistency.Rung) string {
 	switch {
 	case r.Level == "repeatable-read" && r.By == "serializable" && r.Kind != spec.Consistent:
-		return word + "  the same as serializable, since there are no scans"
+		return "the same as serializable, since there are no scans"
 	case r.By != "":
-		return word + "  follows from " + r.By
+		return "follows from " + r.By
 	case r.Reason != "":
-		return word + "  " + r.Reason
+		return r.Reason
 	case r.States == 0: // no search was needed
-		return word
+		return ""
 	}
-	return fmt.Sprintf("%s  %s", word, counted(r.States, "state", "states"))
+	return counted(r.States, "state", "states")
 }
 
 func ladderSummary(l *consistency.Ladder) (lines []string) {

@@ -10,9 +10,12 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// repeat is the command that repeats the check of the first violation, or of
+// repeat is the command that repeats the check of the leading violation, or of
 // everything where there is none.
 func (in *Input) repeat() string {
+	if p := in.FirstViolation(); p != nil && cmp.Or(p.Key, p.Culprit) != "" {
+		return in.RepeatOf(p)
+	}
 	for i := range in.Verdict.Parts {
 		p := &in.Verdict.Parts[i]
 		if p.Kind == spec.Violation && cmp.Or(p.Key, p.Culprit) != "" {
@@ -50,10 +53,21 @@ func keyArgument(label string) string {
 }
 
 // pageCommand is the command that writes the page, named after a part.
-func (in *Input) pageCommand(p *spec.Part) string {
+func (in *Input) pageCommand(p *spec.Part) string { return in.Repeat + " --html " + pageFile(p) }
+
+// PageCommandOf is the command that writes a page about one part alone, or "" if no command can select that part.
+func (in *Input) PageCommandOf(p *spec.Part) string {
+	if in.RepeatOf(p) == in.Repeat {
+		return ""
+	}
+	return in.RepeatOf(p) + " --html " + pageFile(p)
+}
+
+// pageFile returns a name for the file of a page about a part.
+func pageFile(p *spec.Part) string {
 	file := cmp.Or(p.Key, p.Culprit)
 	if len(file) > 40 || phrase.ShellWord(file) != file || strings.ContainsAny(file, "/:.") || file[0] == '-' {
 		file = "report"
 	}
-	return in.Repeat + " --html " + file + ".html"
+	return file + ".html"
 }

@@ -101,15 +101,3 @@ func (x *explanations) checkWithoutHints(ctx context.Context) (parts []spec.Part
 	}
 	return verdict.Parts, false
 }
-
-// leadingViolation returns the index of the violation in parts that a report explains first: the first
-// that does not merely blame the hints, or else the first of all. parts must not be empty.
-func (in *Input) leadingViolation(parts []*spec.Part) int {
-	const maxExplanations = 8 // an explanation is expensive, so later parts get only the cheap test
-	for i, p := range parts {
-		if !mayBlameHints(p) || i < maxExplanations && !blamesHints(in.anomalyWithoutHintRole(p)) {
-			return i
-		}
-	}
-	return 0
-}

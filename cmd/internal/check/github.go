@@ -95,7 +95,7 @@ func annotationPlace(result *report.Input) string {
 		line = malformed.Line
 	} else if result.Err == nil && result.Raw != nil {
 		path = result.Raw.Path
-		// FirstViolation is the first key with a violation, and Anomaly explains it by a few operations (Ops).
+		// FirstViolation is the key that the report leads with, and Anomaly explains it by a few operations (Ops).
 		if anomaly := result.Anomaly(result.FirstViolation()); anomaly != nil {
 			for _, op := range anomaly.Ops {
 				if op.Culprit || line == 0 { // the culprit is the operation with the impossible result

@@ -54,6 +54,16 @@ type op struct {
 	Skipped int32    `json:"skipped,omitempty"` // calls just before it that are not in the page
 	Place   int      `json:"place,omitempty"`   // in the order found for its part, from 1; 0: it has none
 	Point   *point   `json:"point,omitempty"`   // at a level that has linearization points
+
+	DoneLine int32 `json:"doneLine,omitempty"` // the line of its result, if that is not Line
+	Violates bool  `json:"violates,omitempty"` // it is known to show a violation
+}
+
+func (o *op) setLines(origin history.Origin) {
+	o.Line = origin.Line
+	if origin.DoneLine != origin.Line {
+		o.DoneLine = origin.DoneLine
+	}
 }
 
 // point is a linearization point on both scales; nil where the recorded times leave no room.

@@ -10,7 +10,8 @@
 //
 // To keep its size, a page explains 8 keys, lists 100 and draws 2,000 faults. Of a
 // history of more than 3,000 operations it holds the surroundings of each explained
-// key and 40 samples of the run; the overview counts all. An index lists 3,000
+// key, 40 samples of the run and 500 violations. The search finds only these, but the
+// overview and the table of faults count all. An index lists 3,000
 // histories. The page of a sweep counts every run, marks the worst 100 of a cell and
 // 3,000 in all, in up to 100 rows and 25 columns, and lists 200 runs of an anomaly.
 // Long texts are shortened, and if that is not enough, all these limits shrink.

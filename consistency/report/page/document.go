@@ -21,6 +21,8 @@ type document struct {
 	Title, Source string
 	Articles      []article // one for each scene
 	Notices       []string
+	Levels        *levelSection
+	ByFault       *faultSection
 	Statistics    *statistics
 	Disk          *diskSection
 	Logs          []logExcerpt
@@ -32,6 +34,9 @@ type document struct {
 	Keys          []keyRow
 	MoreKeys      int
 	Stale, Late   bool // columns of Keys
+	Forbidden     bool // likewise; it is left out if it would repeat the count of stale reads
+	Unopened      *unopenedKeys
+	Passed        bool // so the level allows every stale read
 	Facts         []Fact
 	Faults        []Fact // when, and what
 	MoreFaults    int
@@ -44,6 +49,7 @@ type document struct {
 type article struct {
 	Kind                  spec.Kind
 	Headline, Title, Lead string
+	Advice                string   // what to do about a vacuous verdict
 	Context, Notes        []string // above and below the drawing
 	Causes                []string // if there are several
 	Trace                 *trace
@@ -63,30 +69,52 @@ type coreRow struct {
 type keyRow struct {
 	Key, Verdict, Late string
 	Ops, Stale         int
+	Forbidden          int // of the stale reads
 	Scene              int // -1: none
 }
 
+// unopenedKeys describes the keys that fail but have no scene.
+type unopenedKeys struct {
+	Count   string // such as "3 more keys"
+	Command string // writes the report of the worst of them; may be ""
+}
+
+// levelSection is the table of --level all.
+type levelSection struct {
+	Rows    []report.LevelRow
+	Summary []string
+}
+
 func (b builder) document(o Options) (doc *document, err error) {
-	l, parts := b.limits, b.shown()
-	d := b.data(parts)
-	warnings := b.in.AllWarnings().Texts()
+	l := b.limits
+	d := b.data()
+	warnings := algo.Map(b.in.AllWarnings(), func(w spec.Remark) string { return "Warning: " + remark.WithCode(w) })
 	doc = &document{Source: b.source(o), Summary: l.Long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.Long(o.Record),
 		Notices: l.Sentences(slices.Concat(warnings, b.in.NoticeTexts(), b.in.UndecidedNotes())...)}
-	for i, p := range parts {
+	for i, p := range b.shown {
 		t := b.article(p, &d.Scenes[i])
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
-			t.Kind, t.Headline, t.Title, t.Lead = v.Kind, v.Kind.String(), "A requirement was not met", doc.Summary
+			t.Title = "The check left something untested"
+			t.Lead = doc.Summary
 		}
 		doc.Articles = append(doc.Articles, b.applyRunVerdict(t, doc))
 	}
 	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)
-	doc.Keys, doc.MoreKeys = b.keyRows(parts)
+	doc.Keys, doc.MoreKeys = b.keyRows()
+	doc.Unopened = b.unopenedKeys()
+	doc.Passed = b.in.Verdict.Kind == spec.Consistent
 	doc.Stale = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Stale > 0 })
 	doc.Late = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Late != "" })
-	for _, f := range head(d.Faults, l.Rows) {
-		doc.Faults = append(doc.Faults, Fact{b.clock.Moment(f.Time.from) + " to " + b.clock.Moment(f.Time.to), f.Text})
+	doc.Forbidden = len(b.forbidden) > 0 &&
+		slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Forbidden != k.Stale })
+	doc.ByFault = b.byFault
+	if doc.ByFault == nil { // otherwise that table lists the faults
+		for _, f := range head(d.Faults, l.Rows) {
+			doc.Faults = append(doc.Faults, Fact{b.period(f.Time), f.Text})
+		}
+		doc.MoreFaults = len(b.faults) - len(doc.Faults)
 	}
-	doc.MoreFaults = len(b.faults) - len(doc.Faults)
+	doc.Levels = b.levelSection()
 	doc.Statistics = b.statistics()
 	doc.Disk = b.diskSection()
 	doc.Pending = b.pendingSection()
@@ -102,7 +130,8 @@ func (b builder) document(o Options) (doc *document, err error) {
 
 func (b builder) article(p *spec.Part, s *scene) article {
 	l, v := b.limits, b.in.Verdict
-	t := article{Kind: p.Kind, Headline: p.Kind.String(), Repeat: l.Long(b.in.Repeat)}
+	// The headline stands beside the name of the file, so it has the file's verdict, even if this key passes.
+	t := article{Kind: v.Kind, Headline: v.Kind.String(), Repeat: l.Long(b.in.Repeat)}
 	a := b.in.Anomaly(p)
 	if a == nil {
 		t.Title, t.Lead = l.Short(capital(b.in.Finding(p))), l.Long(capital(report.Summary(v)))
@@ -112,12 +141,17 @@ func (b builder) article(p *spec.Part, s *scene) article {
 		if !strings.Contains(t.Lead, p.Reason) {
 			t.Context = l.Sentences(p.Reason)
 		}
+		t.Advice = l.Long(b.in.VacuousAdvice())
 		t.Context = append(t.Context, "Operations: "+b.counts()+".")
 		t.Notes = l.Sentences(b.orderCaption(p))
 		return t
 	}
 	t.Headline, t.Title, t.Lead = l.Long(b.in.Headline(p)), l.Short(capital(a.Title)), l.Long(a.Conclusion)
 	t.Context, t.Repeat = l.Sentences(a.Context...), l.Long(b.in.RepeatOf(p))
+	if strings.HasPrefix(a.Conclusion, "But ") { // it continues the context, and makes no sense before that
+		t.Lead = strings.Join(append(t.Context, t.Lead), " ")
+		t.Context = nil
+	}
 	t.Notes = l.Sentences(slices.Concat([]string{a.Omitted}, a.Advice, []string{b.in.StillHolds()})...)
 	t.Trace = b.trace(a.Facts)
 	t.Causes = l.Sentences(a.CauseSentences()...)
@@ -164,11 +198,39 @@ func coreRows(s *scene) (rows []coreRow) {
 	return rows
 }
 
+// levelSection returns nil unless every level was checked.
+func (b builder) levelSection() *levelSection {
+	rows, summary := b.in.LevelTable()
+	if rows == nil {
+		return nil
+	}
+	for i, row := range rows {
+		rows[i].Level = b.limits.Short(row.Level)
+		rows[i].Note = b.limits.Long(row.Note)
+	}
+	return &levelSection{Rows: rows, Summary: b.limits.Sentences(summary...)}
+}
+
+// unopenedKeys returns nil if every key that fails has a scene.
+func (b builder) unopenedKeys() *unopenedKeys {
+	rest := algo.Filter(b.parts, func(p *spec.Part) bool {
+		return p.Kind == spec.Violation && !slices.Contains(b.shown, p)
+	})
+	if len(rest) == 0 {
+		return nil
+	}
+	return &unopenedKeys{
+		Count:   phrase.Counted(len(rest), "more key", "more keys"),
+		Command: b.limits.Long(b.in.PageCommandOf(rest[0])),
+	}
+}
+
 // keyRows lists the worst keys, and counts the rest.
-func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
+func (b builder) keyRows() (rows []keyRow, more int) {
 	add := func(key, verdict string, scene int) {
 		c := b.count(key)
 		row := keyRow{Key: cmp.Or(b.limits.Short(key), "(no key)"), Verdict: b.limits.Short(verdict), Ops: c.ops, Stale: c.stale, Scene: scene}
+		row.Forbidden = c.forbidden
 		if c.late > 0 {
 			row.Late = anomaly.Duration(c.late)
 		}
@@ -194,14 +256,14 @@ func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 		return rows, len(codes) - len(rows)
 	}
 	for i, p := range b.parts {
-		if i >= b.limits.Rows && p != shown[0] {
+		if i >= b.limits.Rows && p != b.shown[0] {
 			continue
 		}
 		key := p.Key
 		if len(b.keys) == 1 {
 			key = b.v.KeyName[0]
 		}
-		add(key, b.in.Finding(p), slices.Index(shown, p))
+		add(key, b.in.Finding(p), slices.Index(b.shown, p))
 	}
 	return rows, len(b.parts) - len(rows)
 }

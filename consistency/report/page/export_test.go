@@ -13,20 +13,20 @@ func (o op) Spans() [2][2]int64 {
 }
 
 func DataOf(in *report.Input) *data {
-	b := builder{newRun(in), budgets[0]}
-	return b.data(b.shown())
+	b := newBuilder(newRun(in), budgets[0])
+	return b.data()
 }
 
 func KeyRows(in *report.Input) []keyRow {
-	b := builder{newRun(in), budgets[0]}
-	rows, _ := b.keyRows(b.shown())
+	b := newBuilder(newRun(in), budgets[0])
+	rows, _ := b.keyRows()
 	return rows
 }
 
 // WithoutSteps returns an order that was found and cannot be stepped through, or nil.
 func WithoutSteps(in *report.Input) []int32 {
-	b := builder{newRun(in), budgets[0]}
-	for _, p := range b.shown() {
+	b := newBuilder(newRun(in), budgets[0])
+	for _, p := range b.shown {
 		if _, found := orderOf(p); len(found) > 0 && b.stepping(p, b.opsOf(p), 100) == nil {
 			return found
 		}

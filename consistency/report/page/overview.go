@@ -2,10 +2,8 @@ package page
 
 import (
 	"math"
-	"slices"
 
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 )
 
 // The resolution of the overview, which fixes its size.
@@ -23,7 +21,7 @@ type overview struct {
 	// Cells are {outcome, column, row, count}. A latency of 10^(row/rowsPerDecade) ns
 	// is the bottom of a row. Pending operations have no latency.
 	Cells [][4]int `json:"cells,omitempty"`
-	// Violations and Stale are the times of ticks.
+	// Violations and Stale are the times of ticks. Stale has only the reads that are not known to be violations.
 	Violations []int64       `json:"violations,omitempty"`
 	Stale      []int64       `json:"stale,omitempty"`
 	Kinds      []anomalyKind `json:"kinds,omitempty"` // with --anomalies
@@ -31,7 +29,8 @@ type overview struct {
 	UncheckedFrom *int64 `json:"unchecked_from,omitempty"`
 }
 
-func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
+func (b builder) overview() overview {
+	r := b.run
 	o := overview{Time: span{r.clock.First, max(r.clock.Last, r.clock.First+1)}.since(r.clock.Origin)}
 	columns := min(maxColumns, max(len(r.byCall)/8, 40))
 	for i := range o.Calls {
@@ -49,7 +48,9 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 		if outcome != history.Info && r.clock.Timed {
 			cells[outcome][column][int(rowsPerDecade*math.Log10(float64(max(1, t.end()-t.from))))]++
 		}
-		if r.age(x).Versions > 0 {
+		if b.cases[x] != noCase {
+			violations = append(violations, x)
+		} else if r.age(x).Versions > 0 {
 			stale = append(stale, x)
 		}
 	}
@@ -60,15 +61,6 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 					o.Cells = append(o.Cells, [4]int{outcome, column, row, int(n)})
 				}
 			}
-		}
-	}
-	for _, p := range r.parts {
-		x := stuckAt(p)
-		if i := slices.Index(shown, p); i >= 0 && len(scenes[i].Core) > 0 {
-			x = scenes[i].Focus
-		}
-		if p.Kind == spec.Violation && x >= 0 {
-			violations = append(violations, x)
 		}
 	}
 	o.Stale, o.Violations = r.ticks(stale), r.ticks(violations)

@@ -59,7 +59,7 @@ func Write(w io.Writer, in *report.Input, o Options) error {
 	r := newRun(in)
 	r.timedOut = o.TimedOut
 	return renderWithin(MaxSize+len(timeline), w, "page.html", func(l limits) (any, error) {
-		doc, err := builder{r, l}.document(o)
+		doc, err := newBuilder(r, l).document(o)
 		doc.Timeline = timeline
 		return doc, err
 	})

@@ -35,6 +35,8 @@ type run struct {
 	parts  []*spec.Part      // worst first
 	hard   []order.Source
 	writer []int32 // see writers
+	// forbidden are the reads that are known to be staler than the level allows.
+	forbidden []int32
 	// hintNames are the names of all hints, sorted.
 	hintNames []string
 	// texts has the texts of completed operations that were asked for. Most are needed twice, as a bar and as a step.
@@ -48,6 +50,7 @@ type run struct {
 // keyCount counts the operations and stale reads of a key.
 type keyCount struct {
 	ops, stale int
+	forbidden  int // of the stale reads
 	late       int64
 }
 
@@ -55,6 +58,18 @@ type keyCount struct {
 type builder struct {
 	*run
 	limits limits
+
+	shown   []*spec.Part  // the parts that get a scene; the first has the verdict of the history
+	cases   []caseKind    // by operation
+	byFault *faultSection // may be nil
+}
+
+func newBuilder(r *run, l limits) builder {
+	b := builder{run: r, limits: l}
+	b.shown = b.chooseShown()
+	b.cases = r.knownCases(b.shown)
+	b.byFault = b.faultSection()
+	return b
 }
 
 func newRun(in *report.Input) *run {
@@ -117,11 +132,19 @@ func (r *run) rankKeys() {
 			k.stale, k.late = k.stale+1, max(k.late, age.Time)
 		}
 	}
+	r.forbidden = in.ForbiddenReads()
+	for _, x := range r.forbidden {
+		r.keys[v.Key[x]].forbidden++
+	}
 	for i := range in.Verdict.Parts {
 		r.parts = append(r.parts, &in.Verdict.Parts[i])
 	}
 	algo.SortStableFunc(r.parts, func(a, b *spec.Part) int {
-		return cmp.Or(partSeverity(b)-partSeverity(a), r.count(b.Key).stale-r.count(a.Key).stale)
+		ofA := r.count(a.Key)
+		ofB := r.count(b.Key)
+		// The count of all stale reads comes last, because the level may allow most of them.
+		return cmp.Or(partSeverity(b)-partSeverity(a),
+			ofB.forbidden-ofA.forbidden, cmp.Compare(ofB.late, ofA.late), ofB.stale-ofA.stale)
 	})
 }
 
@@ -224,6 +247,7 @@ func (b builder) op(x int32, size int) op {
 	age := b.age(x)
 	o := op{Time: b.times(x).since(b.clock.Origin), Order: b.events(x), Behind: age.Versions, Late: age.Time,
 		Outcome: [...]string{history.OK: "ok", history.Fail: "failed", history.Info: "pending"}[b.outcome(x)]}
+	o.Violates = b.cases[x] != noCase
 	if int(x) >= v.N {
 		i := int(b.failed[int(x)-v.N])
 		f := raw.Op(i)
@@ -233,7 +257,8 @@ func (b builder) op(x int32, size int) op {
 			optional(func() { o.Text = clip(b.revived.CallText(int32(i)), size) })
 		}
 		if raw.Origins != nil {
-			o.File, o.Line = short(raw.FileOf(o.ID)), raw.Origins[i].Line
+			o.File = short(raw.FileOf(o.ID))
+			o.setLines(raw.Origins[i])
 		}
 		return o
 	}
@@ -241,7 +266,7 @@ func (b builder) op(x int32, size int) op {
 	o.ID, o.Text = s.ID(x), clip(b.text(x, v.Info[x]), size)
 	o.Process, o.Node, o.Key = short(v.ProcessName[v.Process[x]]), short(v.NodeName[v.Node[x]]), short(v.KeyName[v.Key[x]])
 	if origin, ok := s.Origin(x); ok {
-		o.Line = origin.Line
+		o.setLines(origin)
 	}
 	if index, ok := s.Index(x); ok && b.in.Format != "" && b.in.Format != "native" {
 		o.Index = &index

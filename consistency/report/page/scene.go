@@ -11,8 +11,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// shown are the parts that get a scene. The first has the verdict of the history.
-func (b builder) shown() []*spec.Part {
+// chooseShown returns the part that the terminal leads with, and then the worst others.
+func (b builder) chooseShown() []*spec.Part {
 	parts := slices.DeleteFunc(slices.Clone(b.parts), func(p *spec.Part) bool {
 		return p.Skipped || p.Kind == spec.Vacuous && b.in.Verdict.Kind != spec.Vacuous
 	})
@@ -25,8 +25,9 @@ func (b builder) shown() []*spec.Part {
 	return head(parts, b.limits.scenes)
 }
 
-// data makes a scene for each part, and gathers the operations that they need.
-func (b builder) data(parts []*spec.Part) *data {
+// data makes a scene for each part that is shown, and gathers the operations that they need.
+func (b builder) data() *data {
+	parts := b.shown
 	d := &data{Timed: b.clock.Timed, Split: b.in.Verdict.Split, Total: len(b.byCall), Ops: []op{}}
 	pool, share := make(pool, d.Total), b.limits.Ops/len(parts)
 	steps := share / 3
@@ -39,8 +40,9 @@ func (b builder) data(parts []*spec.Part) *data {
 		b.gather(pool, &s, ops, share)
 		d.Scenes = append(d.Scenes, s)
 	}
-	d.Run, d.Faults = b.overview(parts, d.Scenes), b.drawnFaults(d.Scenes)
+	d.Run, d.Faults = b.overview(), b.drawnFaults(d.Scenes)
 	b.sample(pool)
+	pool.add(b.limits.Label, b.namedOps()...)
 	for _, x := range pool.among(b.byCall) {
 		pool.add(b.limits.Label, b.writerOf(x))
 	}
@@ -225,15 +227,47 @@ func (b builder) gather(p pool, s *scene, own []int32, share int) {
 	}
 }
 
-// sample adds stretches from all over the run, each around a stale read if there is one.
+// sample adds stretches from all over the run, each around a violation or else a stale read, if there is one. It also
+// adds single violations, evenly spread.
 func (b builder) sample(p pool) {
 	const stretch = 75
 	n := b.limits.Ops / stretch
 	for k := range n {
 		part := b.byCall[k*len(b.byCall)/n : (k+1)*len(b.byCall)/n]
-		stale := slices.IndexFunc(part, func(x int32) bool { return b.age(x).Versions > 0 })
-		p.add(b.limits.Label, around(part, stale, stretch)...)
+		middle := slices.IndexFunc(part, func(x int32) bool { return b.cases[x] != noCase })
+		if middle < 0 {
+			middle = slices.IndexFunc(part, func(x int32) bool { return b.age(x).Versions > 0 })
+		}
+		p.add(b.limits.Label, around(part, middle, stretch)...)
 	}
+	cases := b.casesByCall()
+	n = min(len(cases), b.limits.Ops/6)
+	for k := range n {
+		p.add(b.limits.Label, cases[k*len(cases)/n])
+	}
+}
+
+// namedOps lists the operations that the text names outside the cores. The script links to them.
+func (b builder) namedOps() (named []int32) {
+	add := func(op anomaly.Op) {
+		if x, found := b.find(op.At); found {
+			named = append(named, x)
+		}
+	}
+	if extent := b.in.Extent(); extent != nil {
+		add(extent.First)
+	}
+	for _, p := range b.shown {
+		if a := b.in.Anomaly(p); a != nil && a.Facts != nil {
+			for _, step := range slices.Concat(a.Facts.Steps, a.Facts.Refused) {
+				add(step.Op)
+			}
+		}
+	}
+	if b.byFault != nil {
+		named = append(named, b.byFault.named...)
+	}
+	return named
 }
 
 // around returns the n elements nearest to list[i].

@@ -37,6 +37,7 @@ type sweepDocument struct {
 	Verdict, Class string // of the whole sweep
 	Source         string // the directories of the sweep
 	Lead           string // the first paragraph
+	Caveat         string // what the runs that passed did not test, and what to change
 	Notices        []string
 
 	Corner  string      // the heading of the grid's first column, which says what the rows are
@@ -153,6 +154,7 @@ func (b sweepBuilder) document() *sweepDocument {
 		Notices:  l.Sentences(phrase.Each(b.Notices, capital)...),
 		Sections: b.groupSections(),
 	}
+	b.addMissingFailover(d)
 	b.addLosses(d)
 	d.Findings = b.findings()
 	d.MoreFindings = len(b.Findings) - len(d.Findings)
@@ -201,6 +203,29 @@ func (b sweepBuilder) title() string {
 		return "Incomplete: " + ofCompleted(passed) + " passed so far"
 	}
 	return ofCompleted(passed) + " passed"
+}
+
+// addMissingFailover says beside the verdict if a store passed all its runs with faults although its leader never
+// changed. Many bugs show only in a failover, and short faults cause none.
+func (b sweepBuilder) addMissingFailover(d *sweepDocument) {
+	var stores []string
+	for _, reach := range b.Reached {
+		didNotPass := func(r report.SweepRun) bool {
+			return r.Store == reach.Store && !r.Passed() && r.Verdict != report.NotCompleted
+		}
+		if reach.Kind == report.EventLeaderChange && reach.Runs == 0 && !slices.ContainsFunc(b.Runs, didNotPass) {
+			stores = append(stores, reach.Store)
+		}
+	}
+	if stores == nil {
+		return
+	}
+	names := b.limits.Short(phrase.And(stores))
+	if b.Verdict == report.Consistent {
+		d.Title += ", but no failover of " + names + " was tested"
+	}
+	d.Caveat = "In the runs of " + names + ", the leader was never seen to change. If the store should fail over, " +
+		"make the faults last longer with --duration, and aim them at the leader with --faults isolate-leader."
 }
 
 // A gridAxis collects the stores, or the fault profiles, in the order in which they first appear.

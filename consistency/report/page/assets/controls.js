@@ -4,10 +4,14 @@
 
 /** Keys that work anywhere. Each has a button too. @type {Keys} */
 const pageKeys = {
-  "+": () => view.span /= 1.5, "=": () => view.span /= 1.5, "-": () => view.span *= 1.5,
+  "+": () => zoom(1 / 1.5), "=": () => zoom(1 / 1.5), "-": () => zoom(1.5),
   ",": () => view.at -= view.span / 2, ".": () => view.at += view.span / 2,
   p: () => select(scene().order?.steps[view.step - 1]?.at), n: () => select(scene().order?.steps[view.step + 1]?.at),
   c: () => { goHome(); $("lanes").focus(); },
+  "/": () => {
+    $("operations").scrollIntoView();
+    $("search").focus();
+  },
 };
 /** @type {Keys} */
 const laneKeys = { ArrowLeft: () => moveInLane(-1), ArrowRight: () => moveInLane(1), ArrowUp: () => moveToLane(-1), ArrowDown: () => moveToLane(1) };
@@ -23,17 +27,6 @@ const onKeys = keys => e => {
   e.preventDefault();
   change(action);
 };
-
-/** Changes the view, shows it, and keeps it in the URL. @param {() => unknown} action */
-function change(action) {
-  action();
-  drawView();
-  try {
-    history.replaceState(null, "", toFragment());
-  } catch {
-    // Browsers refuse this in a sandboxed frame, or when it comes too often.
-  }
-}
 
 function drawView() {
   const { core, timed } = scene();
@@ -52,20 +45,58 @@ function drawView() {
   drawWindow();
 }
 
-/** A click on a violation's tick opens its key; any other moves the window. @param {MouseEvent} e */
+/**
+ * A click on the tick of a violation selects it, and opens its key if that explains it. Any other moves the window.
+ * @param {MouseEvent} e
+ */
 function clickRun(e) {
   const { left, width } = $("run").getBoundingClientRect(), x = e.clientX - left, [from, to] = data.run.time;
-  const distance = (/** @type {Scene} */ s) => s.core && s.focus >= 0 ? Math.abs(runScale(width)(data.ops[s.focus].time[0]) - x) : Infinity;
-  const nearest = least(data.scenes, distance);
-  if (nearest && distance(nearest) < 4) chooseScene(data.scenes.indexOf(nearest));
-  else lookAt(from + (x - runLeft) / (width - runLeft) * (to - from));
+  const distance = (/** @type {number} */ i) => Math.abs(runScale(width)(data.ops[i].time[0]) - x);
+  const near = [...data.ops.keys()].filter(i => data.ops[i].violates && distance(i) < 4);
+  const explaining = data.scenes.findIndex(s => s.core && near.includes(s.focus));
+  if (explaining >= 0 && explaining !== view.scene) visit(() => chooseScene(explaining));
+  else if (near.length) change(() => centerOn(least(near, distance) ?? view.op));
+  else change(() => lookAt(from + (x - runLeft) / (width - runLeft) * (to - from)));
+}
+
+/** Moves the window, and draws only what that changes. @param {number} pixels */
+function pan(pixels) {
+  view.at += pixels / laneWidth * view.span;
+  confine();
+  drawLanes();
+  drawWindow();
+  saveViewSoon();
+}
+
+function connectPanning() {
+  const lanes = $("lanes");
+  /** Where the pointer was when it was pressed, or when it last moved the window. @type {number | undefined} */
+  let lastX;
+  lanes.onpointerdown = e => {
+    lastX = e.button === 0 ? e.clientX : undefined;
+  };
+  lanes.onpointermove = e => {
+    if (!e.buttons) lastX = undefined;
+    // A click may move the pointer a little.
+    if (lastX === undefined || !lanes.hasPointerCapture(e.pointerId) && Math.abs(e.clientX - lastX) < 4) return;
+    lanes.setPointerCapture(e.pointerId); // this also keeps the end of a drag from selecting a bar
+    pan(lastX - e.clientX);
+    lastX = e.clientX;
+  };
+  lanes.addEventListener("wheel", e => {
+    const isSideways = Math.abs(e.deltaX) > Math.abs(e.deltaY);
+    // A reader who scrolls down the page must not get caught in the timeline. With Ctrl, the wheel zooms the page.
+    if (e.ctrlKey || !isSideways && !e.shiftKey && document.activeElement !== lanes) return;
+    e.preventDefault();
+    pan((isSideways ? e.deltaX : e.deltaY) * (e.deltaMode === e.DOM_DELTA_PIXEL ? 1 : 30));
+  }, { passive: false });
 }
 
 function connectControls() {
   document.onkeydown = onKeys(pageKeys);
   $("lanes").onkeydown = onKeys(laneKeys);
   $("run").onkeydown = onKeys(runKeys);
-  $("run").onclick = e => change(() => clickRun(e));
+  $("run").onclick = clickRun;
   for (const b of all("[data-key]")) b.onclick = () => change(() => pageKeys[b.dataset.key ?? ""]?.());
   for (const b of all("#by button")) b.onclick = () => change(() => chooseLanes(b.getAttribute("value")));
   for (const b of all("#scale button")) b.onclick = () => change(() => chooseScale(b.getAttribute("value")));
@@ -75,11 +106,13 @@ function connectControls() {
     const key = cell.textContent;
     cell.replaceChildren();
     html(cell, "button", key, "link").onclick = () => {
-      change(() => chooseScene(Number(cell.dataset.scene)));
+      visit(() => chooseScene(Number(cell.dataset.scene)));
       all("h1")[view.scene].focus();
     };
   }
-  onhashchange = () => change(() => fromFragment(location.hash));
+  connectPanning();
+  connectSearch();
+  connectHistory();
   onresize = () => { drawLags(); drawRun(); drawView(); };
 }
 
@@ -95,10 +128,10 @@ async function start() {
     document.body.classList.add("ready");
     for (const e of all("details")) e.removeAttribute("open");
     connectControls();
-    fromFragment(location.hash);
+    linkText();
     drawLags();
     drawRun();
-    drawView();
+    restoreView();
   }
   performance.mark("ready");
 }

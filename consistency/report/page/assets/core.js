@@ -34,15 +34,17 @@ function drawCore(figure, w) {
     const { a, b, y } = bars[i], role = o.culprit ? "culprit" : "core";
     label(s, 0, y + (o.node ? -2 : 5), processLabels[i], "strong large");
     label(s, 0, y + 16, nodeLabels[i]);
-    box(s, a, y - 6, b - a, 12, `op ${role} ${o.outcome}`, 3);
+    const bar = box(s, a, y - 6, b - a, 12, `op ${role} ${o.outcome}`, 3);
     const words = (keyed && o.key ? o.key + ": " : "") + o.text + (o.outcome === "ok" ? "" : ` (${o.outcome})`);
     const widest = Math.min(space.widest(y - 14), 700) - 2;
     const citation = fit(o.citation, widest * .6), indent = width(citation) + 8;
     const room = widest - indent, text = fit(words, o.hints ? room * .65 : room, coreFont);
     const hints = o.hints ? fit("  " + o.hints.join(", "), room - width(text, coreFont), "14px") : "";
     const x = space.claim(a, y - 14, indent + width(text, coreFont) + width(hints, "14px")) ?? left;
-    label(s, x, y - 14, citation, "soft citation");
-    svg(label(s, x + indent, y - 14, text, "strong large " + role), "tspan", { class: "hint" }, hints);
+    const cited = label(s, x, y - 14, citation, "soft citation");
+    const named = label(s, x + indent, y - 14, text, "strong large " + role);
+    svg(named, "tspan", { class: "hint" }, hints);
+    linkShapes(o, [bar, cited, named]);
   });
   for (const r of routes) labelLink(s, r, space);
 }

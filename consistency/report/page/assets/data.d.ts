@@ -4,11 +4,11 @@
 type Span = [number, number];
 
 interface Op {
-  id: string; index?: string; file?: string; line?: number;
+  id: string; index?: string; file?: string; line?: number; doneLine?: number;
   process: string; node: string; key: string;
   label?: string; text: string; outcome: "ok" | "failed" | "pending"; error?: string; hints?: string[];
   time: Span; order: Span;
-  behind?: number; late?: number; skipped?: number;
+  behind?: number; late?: number; skipped?: number; violates?: boolean;
   place?: number; point?: { time?: number; order?: number };
 }
 interface CoreOp extends Op { at: number; culprit: boolean; citation: string; steps?: string[] }

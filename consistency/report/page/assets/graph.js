@@ -52,8 +52,8 @@ function drawTransaction(s, o, [left, right], { top, bottom }, linked) {
   const role = o.culprit ? "culprit" : "core";
   const name = fit(o.label ?? "", (right - left) / 2, coreFont); // a session's name may be long
   const indent = width(name, coreFont) + 24;
-  box(s, left, top, right - left, bottom - top, `txn ${role} ${o.outcome}`, 8);
-  label(s, left + 12, top + 21, name, "strong large " + role);
+  const frame = box(s, left, top, right - left, bottom - top, `txn ${role} ${o.outcome}`, 8);
+  linkShapes(o, [frame, label(s, left + 12, top + 21, name, "strong large " + role)]);
   const facts = [o.citation, o.outcome !== "ok" && o.outcome, processName(o.process), o.node && "node " + o.node,
     ...o.hints ?? []];
   label(s, left + indent, top + 21, fit(facts.filter(Boolean).join(" · "), right - left - indent - 12));

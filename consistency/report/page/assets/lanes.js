@@ -2,6 +2,8 @@
 
 const barHeight = 20, maxRows = 36, maxBars = 900;
 const byName = new Intl.Collator("en", { numeric: true }).compare;
+/** How many pixels the window took when it was last drawn. */
+let laneWidth = 1;
 
 /** @param {number} i */
 const spanOf = i => data.ops[i][view.scale];
@@ -58,7 +60,8 @@ function drawLanes() {
   const w = widthOf($("lanes")), ops = inWindow(), lanes = packLanes(ops), from = view.at - view.span / 2;
   const names = lanes.map(([name]) => view.by === "process" ? processName(name) : name || "(none)");
   const left = clamp(Math.max(...names.map(n => width(n, "650 13px"))) + 12, w < 600 ? 50 : 84, w / 4);
-  const x = (/** @type {number} */ t) => left + (t - from) / view.span * (w - left);
+  laneWidth = w - left;
+  const x = (/** @type {number} */ t) => left + (t - from) / view.span * laneWidth;
   const bands = layFaults(data.faults ?? [], t => x(onScale(t)), [left, w]), apart = view.by === "process" ? 0 : 12;
   const rowPitch = clamp(Math.floor(400 / lanes.flatMap(([, rows]) => rows).length), 24, 40), outside = layOutside(ops, left, w, bands.height);
   const top = outside.bottom + 6, bottom = top + Math.max(rowPitch, lanes.reduce((h, [, rows]) => h + rows.length * rowPitch + apart, 0));
@@ -88,6 +91,8 @@ function drawLanes() {
   edgesOf(view.op).forEach((e, n) => drawEdge(s, e, bars.get(e.from), bars.get(e.to), n));
   drawPoints(s, bars, x, [left, w]);
   labelBars(s, bars, left, w);
+  $("violates-legend").hidden = !s.querySelector(".mark:not(.tolerated)");
+  $("behind-legend").hidden = !s.querySelector(".mark.tolerated");
   $("undrawn").textContent = pointless([...bars.keys()]) + undrawn(ops.filter(i => !bars.has(i)).length);
 }
 
@@ -125,7 +130,9 @@ function undrawn(crowded) {
 function drawBar(s, i, { a, b, y }) {
   const o = data.ops[i], role = roleOf(i), top = y - barHeight / 2;
   box(s, a, top, b - a, barHeight, `op ${role} ${o.outcome}`, 3).onclick = () => change(() => select(i));
-  if (o.behind && role !== "culprit") box(s, a, top + barHeight - 3, b - a, 3, "mark", 1.5);
+  if ((o.violates || o.behind) && role !== "culprit") {
+    box(s, a, top + barHeight - 3, b - a, 3, o.violates ? "mark" : "mark tolerated", 1.5);
+  }
   if (i === view.op) box(s, a - 2.5, top - 2.5, b - a + 5, barHeight + 5, "ring", 5);
 }
 

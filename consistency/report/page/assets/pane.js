@@ -27,6 +27,10 @@ function edgesOf(i) {
   return list;
 }
 
+/** The line of an operation, or those of its call and its result. @param {Op} o */
+const linesOf = o => (o.doneLine ? `lines ${o.line} and ${o.doneLine}` : "line " + o.line)
+  + (o.file ? " of " + o.file : "");
+
 /** @param {Op} o @returns {[string, string | number | false | undefined][]} */
 function detailsOf(o) {
   const [call, back] = o.time, step = scene().order?.steps[view.step];
@@ -37,10 +41,11 @@ function detailsOf(o) {
     ["outcome", { ok: "ok", failed: "failed, and had no effect", pending: "pending: it may have taken effect at any time after its call, or never" }[o.outcome]],
     ["error", o.error], ["hints", o.hints?.join(", ")],
     ["stale by", o.behind && `${count(o.behind)} version${o.behind > 1 ? "s" : ""}${o.late ? ", " + duration(o.late) : ""}`],
+    ["verdict", o.violates && "a known violation"],
     ["in the valid order", placeOf(o)],
     ["active faults", [...new Set(faults.map(f => f.text))].join("; ")],
     [step?.refused ? "state before" : "state after", step?.at === view.op && step.state],
-    ["in the history", "op " + o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", line " + o.line : "") + (o.file ? " of " + o.file : "")],
+    ["in the history", "op " + o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", " + linesOf(o) : "")],
   ];
 }
 

@@ -25,14 +25,16 @@ function drawRun() {
   $("whole-run").hidden = hasFewOps(); // the timeline already shows all of them
   if (hasFewOps()) return;
   const w = widthOf($("run")), x = runScale(w), { time, cells, violations, stale, kinds = [] } = data.run;
-  const bands = layFaults(data.faults ?? [], x, [runLeft, w]);
+  const bands = layFaults(data.faults ?? [], x, [runLeft, w]), staleName = violations ? "other stale" : "stale reads";
+  $("violation-legend").hidden = !violations;
+  $("stale-legend").hidden = !stale;
   /** @type {[unknown, number, (s: Element, top: number, height: number, w: number) => void][]} whether, how high, what */
   const strips = [
     [cells, data.total < 100 ? 84 : 140, drawLatency],
     [data.run.calls[2].some(n => n), 22, drawPending],
     [violations && !kinds.length, 22, (s, top) => drawTicks(s, top, "violations", violations?.map(x), "violations")],
     [data.run.unchecked_from !== undefined, 22, drawUnchecked],
-    [stale, 22, (s, top) => drawTicks(s, top, "stale reads", stale?.map(x), violations ? "" : "allowed")],
+    [stale, 22, (s, top) => drawTicks(s, top, staleName, stale?.map(x), "tolerated")],
     [true, 50, drawRate],
   ];
   for (const k of kinds) strips.splice(-1, 0, [true, 40, (s, top) => {
@@ -95,7 +97,7 @@ function drawLatency(s, top, height, w) {
 
 /** @param {Element} s @param {number} top @param {string} name @param {number[] | undefined} places @param {string} style */
 function drawTicks(s, top, name, places = [], style) {
-  label(s, 0, top + 15, name, style === "allowed" ? "soft" : "culprit");
+  label(s, 0, top + 15, name, style === "tolerated" ? "soft" : "culprit");
   path(s, places.map(x => `M${x} ${top + 4}v14`).join(""), "ticks " + style);
 }
 

@@ -23,6 +23,26 @@ function select(i) {
   if (from > view.at + view.span * .48 || end(spanOf(i)) < view.at - view.span * .48) view.at = from;
 }
 
+/** Selects an operation, and puts it in the middle of the window. @param {number} i */
+function centerOn(i) {
+  select(i);
+  const [from] = spanOf(i);
+  view.at = Math.min((from + end(spanOf(i))) / 2, from + view.span * .4); // the call of a long one stays in sight
+}
+
+/**
+ * Multiplies the length of the window. The selected operation keeps its place, if it is in sight.
+ * @param {number} factor
+ */
+function zoom(factor) {
+  const from = Math.max(spanOf(view.op)[0], view.at - view.span / 2);
+  const to = Math.min(end(spanOf(view.op)), view.at + view.span / 2);
+  const fixed = from <= to ? (from + to) / 2 : view.at;
+  const span = confinedSpan(view.span * factor);
+  view.at = fixed + (view.at - fixed) * span / view.span;
+  view.span = span;
+}
+
 /** Opens the window on the core, or on its culprit if the core is too long to read. */
 function goHome() {
   const { core = [], order } = scene(), focus = Math.max(scene().focus, 0), w = widthOf($("lanes"));
@@ -82,10 +102,16 @@ function lookAt(t, direction = 0) {
   view.at = spanOf(view.op)[0];
 }
 
+/** The nearest length that the window may have. @param {number} span */
+function confinedSpan(span) {
+  const [from, to] = data.run.time.map(onScale);
+  return +clamp(span, 2, (to - from) * 1.5).toFixed(1);
+}
+
 /** Keeps the window within the run. */
 function confine() {
   const [from, to] = data.run.time.map(onScale);
-  view.span = +clamp(view.span, 2, (to - from) * 1.5).toFixed(1);
+  view.span = confinedSpan(view.span);
   view.at = +clamp(view.at, from, to).toFixed(1);
 }
 

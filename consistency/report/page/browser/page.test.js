@@ -6,8 +6,8 @@ import fs from "node:fs";
 import net from "node:net";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { header, histories, longValue, markup, note, replicas, staleRead, traffic } from "./histories.js";
-import { command, launch, load, pinyon, pinyonTo } from "./tools.js";
+import { header, histories, longValue, markup, note, op, replicas, staleRead, traffic } from "./histories.js";
+import { command, launch, load, pinyon, pinyonTo, root } from "./tools.js";
 
 const browser = await launch();
 after(() => browser.close());
@@ -487,7 +487,6 @@ test("a pass says what it tested", async t => {
 });
 
 test("a violation of a service marks the rest of the run as unchecked", async t => {
-  const root = fileURLToPath(new URL("../../../../", import.meta.url));
   const run = pinyon("check", root + "testdata/programs/library-no-lock.jsonl", "--html", "service.html",
     "--model-command", `python3 -B '${root}docs/examples/python/library.py'`);
   assert.equal(run.status, 1, run.stdout);
@@ -497,4 +496,260 @@ test("a violation of a service marks the rest of the run as unchecked", async t 
   const whole = await page.locator("#run").boundingBox(), rest = await page.locator("#run .unchecked").boundingBox();
   assert.ok(whole && rest && rest.width > 20 && rest.x > whole.x + whole.width / 2, JSON.stringify({ whole, rest }));
   assert.deepEqual(await cutOff(page), []);
+});
+
+/** Checks a history of testdata/examples, and returns the file of its page and the terminal's text. */
+function example(name, ...flags) {
+  const run = pinyon("check", `${root}testdata/examples/${name}.jsonl`, "--html", name + ".html", ...flags);
+  return { file: name + ".html", terminal: run.stdout };
+}
+
+const tickCount = async (page, kind) =>
+  (await page.$$eval("#run .ticks." + kind, list => list.map(e => e.getAttribute("d")).join())).split("M").length - 1;
+const cells = (page, table) => page.$$eval(table + " tbody tr", rows => rows.map(r => [...r.cells].map(c => c.innerText)));
+const isInSight = (page, selector) => page.$eval(selector, e => {
+  const { top, bottom } = e.getBoundingClientRect();
+  return top < innerHeight && bottom > 0;
+});
+
+async function search(page, query) {
+  await page.fill("#search", query);
+  return page.locator("#matches button").allInnerTexts();
+}
+
+test("the file's verdict stays when a key that passes is opened", async t => {
+  const page = await tab(t), easyKey = op("e", "get", 0, 1, { key: "easy", out: null });
+  const [, hardKeys, ...flags] = histories.unknown;
+  const files = { violation: check("stale").file, unknown: check("undecided", [2, [...hardKeys, easyKey], ...flags]).file };
+  for (const [verdict, file] of Object.entries(files)) {
+    await load(page, file);
+    await page.locator("#list button").last().click();
+    assert.match(await text(page, "h1"), /^Key \w+: linearizable/);
+    assert.equal(await text(page, ".verdict." + verdict), verdict);
+  }
+});
+
+test("every known violation is marked and counted by fault, and no other stale read looks like one", async t => {
+  const page = await tab(t), { file, terminal } = example("replicas", "--max-staleness", "200ms");
+  await load(page, file);
+  assert.match(terminal, /at least 3 reads beyond the bound/);
+  assert.equal(await tickCount(page, "violations"), 3);
+  assert.equal(await tickCount(page, "tolerated"), 11);
+  assert.deepEqual((await cells(page, "#by-fault")).map(row => row.slice(2)), [
+    ["1 stale read, first at line 114", "none known"],
+    ["1 stale read, first at line 207", "none known"],
+    ["none known", "1 stale read, first at line 302"],
+  ]);
+  await page.locator("#run").scrollIntoViewIfNeeded();
+  const [ticks] = await boxes(page, "#run .violations");
+  await page.mouse.click(ticks.left + 1, ticks.top + 5);
+  assert.match(await text(page, "#pane dl"), /a known violation[^]*lines 114 and/);
+  assert.equal(await page.locator("#lanes .mark:not(.tolerated), #violates-legend:visible").count(), 2);
+
+  const lines = [header("kv", { level: "sequential" }), ...replicas()];
+  const undecided = check("weak", [2, lines, "--engine", "search", "--max-states", "1"]).file;
+  for (const [other, words] of [[check("freshEnough").file, "which the level allows"], [undecided, "not known to be"]]) {
+    await load(page, other);
+    await page.evaluate(() => jumpTo(data.ops.findIndex(o => o.behind)));
+    assert.equal(await page.locator("#run .violations, #lanes .mark:not(.tolerated)").count(), 0);
+    const colors = await page.evaluate(() => [["#run .tolerated", "stroke"], ["#lanes .mark", "fill"], [".soft", "color"]]
+      .map(([selector, property]) => getComputedStyle(document.querySelector(selector))[property]));
+    assert.equal(new Set(colors).size, 1, colors.join());
+    for (const legend of ["#stale-legend", "#behind-legend"]) assert.ok((await text(page, legend)).includes(words));
+  }
+});
+
+test("the clearest violation leads, on the terminal too, and no page begins with But", async t => {
+  const page = await tab(t), { file, terminal } = example("split-brain");
+  await load(page, file);
+  assert.match(terminal, /key k1 is not linearizable: stale read[^]*recheck .* --key k1\n/);
+  assert.match(await text(page, "article"), /^key k1 [^]*Stale read/);
+  await page.click("#list button:text-is('k0')");
+  assert.match(await text(page, ".lead"), /^Node n1 [^]*only if the value is 45\. But "put 47"/);
+});
+
+test("a sweep that passes says beside its verdict that the leader never changed", async t => {
+  const page = await tab(t), events = [{ kind: "leader-change", count: 0 }];
+  const result = seed => JSON.stringify({ store: "kvsplit", faults: "halves", seed, verdict: "consistent", events }) + "\n";
+  fs.mkdirSync("short");
+  fs.writeFileSync("short/results.jsonl", [1, 2, 3].map(result).join(""));
+  pinyonTo("short.html", "report", "short", "--as", "html");
+  await load(page, "short.html");
+  assert.equal(await text(page, "h1"), "3 of 3 runs passed, but no failover of kvsplit was tested");
+  assert.match(await text(page, "h1 + .advice"), /leader was never seen to change.* longer with --duration/);
+});
+
+test("a vacuous page says what to do, and --level all has its table", async t => {
+  const page = await tab(t), put = op(0, "put", 0, 1, { key: "x", in: 1 }), get = op(1, "get", 2, 3, { key: "x", out: 1 });
+  for (const [advice, ops, ...flags] of [
+    [/the right file/, []],
+    [/^Add reads/, [put]],
+    [/^Every call failed/, [{ ...put, outcome: "fail" }]],
+    [/hints that oracle etcd reads \(revision.*--oracle none/, [put, get], "--oracle", "etcd"],
+  ]) {
+    await load(page, check("untested", [3, [header("kv"), ...ops], ...flags]).file);
+    assert.match(await text(page, ".lead + .advice"), advice);
+  }
+  await load(page, check("reads", [3, [header("kv"), { ...get, out: null }]]).file);
+  assert.equal(await text(page, "h1"), "The check left something untested");
+  assert.match(await text(page, ".lead"), /do as the warning says.* nothing-changed/);
+  assert.match(await text(page, ".notice"), /^Warning: .*Check that the history has the writes.*\[nothing-changed\]$/);
+
+  const { file, terminal } = check("levels", [1, histories.fewReads[1], "--level", "all"]);
+  await page.setViewportSize({ width: 390, height: 900 });
+  await load(page, file);
+  const printed = [...terminal.matchAll(/^  (\S+) +(consistent|VIOLATION|unknown|vacuous)/gm)];
+  assert.ok(printed.length > 20);
+  assert.deepEqual((await cells(page, "#levels")).map(row => row.slice(0, 2)), printed.map(m => [m[1], m[2].toLowerCase()]));
+  assert.match(await text(page, "#levels"), /strongest levels that hold: /);
+  assert.deepEqual(await cutOff(page), []);
+});
+
+test("the search finds a line, a value and an operation, and its query stays text", async t => {
+  const page = await tab(t), get30 = "lines 130 and 132: get = 30 on k3 at n1 by p4";
+  await load(page, example("split-brain").file);
+  await page.click(".find:visible");
+  await page.keyboard.type("line 132"); // it has a key of the page, n
+  await press(page, "Enter");
+  assert.equal(await selected(page), "get = 30");
+  assert.ok(await isInSight(page, "#lanes .ring"));
+  for (const query of ["line 130", "get = 30 k3 p4"]) assert.deepEqual(await search(page, query), [get30]);
+  const [line, ...values] = await search(page, "30");
+  assert.match(line, /^lines (30 and|\d+ and 30:)/);
+  assert.ok(values.includes(get30) && values.every(match => /: .*\b30\b/.test(match)), values.join());
+  await page.click("#matches button:has-text('put 30')");
+  assert.equal(await selected(page), "put 30");
+  assert.deepEqual(await search(page, "line 99999"), []);
+  assert.equal(await text(page, "#found"), "No operation matches.");
+
+  await load(page, check("hostile").file, "#key=" + encodeURIComponent(markup));
+  assert.equal((await search(page, markup)).length, 3);
+  assert.deepEqual(await page.evaluate(() => [window.ran, document.scripts.length, document.images.length]), [undefined, 2, 0]);
+  await load(page, check("crowded").file);
+  await search(page, "line 99999");
+  assert.match(await text(page, "#found"), /includes only [\d,]+ of the 9,003 operations/);
+});
+
+test("the operations in the text and in the first drawing are links into the timeline", async t => {
+  const page = await tab(t, { viewport: { width: 1400, height: 700 } });
+  await load(page, example("split-brain").file);
+  const sentences = page.locator("article:visible > :is(.lead, .why, .onset)");
+  const quoted = (await sentences.allInnerTexts()).join().match(/"[^"]+"/g), links = sentences.locator("button");
+  assert.deepEqual(await links.allInnerTexts(), quoted);
+  for (const [i, name] of quoted.entries()) {
+    await links.nth(i).dispatchEvent("click");
+    assert.equal(`"${await selected(page)}"`, name);
+  }
+  await page.locator("figure:visible .citation").first().click();
+  assert.match(await text(page, "#pane"), /^put 22[^]*lines 69 and/);
+  assert.ok(await isInSight(page, "#lanes .ring"));
+  await page.goBack();
+  assert.ok(await isInSight(page, "article:not([hidden]) figure"));
+
+  // Two reads have the same text here, and the sentences tell them apart by their lines.
+  const again = op("d", "get", 9, 10, { key: "x", out: -1 });
+  await load(page, check("twice", [1, [header("kv"), ...staleRead("x", 0), again, note("pause", 20, 30, "[n1]")]]).file);
+  await page.click(".onset button");
+  assert.match(await text(page, "#pane dl"), /line 5$/);
+  assert.match(await text(page, "#by-fault"), /Before the first fault: 2 stale reads, first at line 5\./);
+
+  await load(page, check("skew").file);
+  await page.click(".lead button:text-is('T2')");
+  assert.match(await selected(page), /^T2: /);
+  await page.locator("figure .txn").first().click({ position: { x: 200, y: 5 } });
+  assert.match(await selected(page), /^T1: /);
+});
+
+/** Zooms, drags, turns the wheel, opens another key, reloads and goes back. */
+async function explore(page) {
+  const ring = async () => {
+    const [box] = await boxes(page, "#lanes .ring");
+    return box.x + box.width / 2;
+  };
+  await page.focus("#lanes");
+  await press(page, "c");
+  const name = await selected(page), start = await ring();
+  await press(page, "+ + + - - - -");
+  assert.ok(Math.abs(await ring() - start) < 3, "the selected operation keeps its place");
+
+  const at = () => page.evaluate(() => view.at * laneWidth / view.span), [lanes] = await boxes(page, "#lanes");
+  const before = await at(), y = Math.max(lanes.top, 0) + 40;
+  await page.mouse.move(lanes.left + 300, y);
+  await page.mouse.down();
+  await page.mouse.move(lanes.left + 330, y, { steps: 3 });
+  await page.mouse.up();
+  assert.equal(Math.round(before - await at()), 30);
+  assert.equal(await selected(page), name);
+  for (const turn of [[10, 0], [0, 20]]) {
+    const from = await page.evaluate(() => view.at);
+    await page.mouse.wheel(...turn);
+    await page.waitForFunction(from => view.at > from, from);
+  }
+
+  const place = () => page.evaluate(() => [toFragment(), Math.round(scrollY)]);
+  const other = page.locator("[data-scene='1'] button");
+  await other.scrollIntoViewIfNeeded();
+  const first = await place();
+  await other.click();
+  await page.evaluate(() => scrollTo(0, 500));
+  await page.waitForFunction(() => history.state.scrollY === 500);
+  const second = await place();
+  assert.notEqual(second[0], first[0]);
+  await page.reload();
+  await page.waitForFunction(() => performance.getEntriesByName("ready").length);
+  assert.deepEqual(await place(), second);
+  await page.goBack();
+  await page.waitForFunction(() => view.scene === 0);
+  assert.deepEqual(await place(), first);
+}
+
+test("zoom keeps the selection, dragging and the wheel pan, and Back and a reload keep the place", async t => {
+  await explore(await open(t, "stale"));
+});
+
+test("the worst keys can be opened, and a command opens the others", async t => {
+  // The read of key k<n> is 11 + n ms late. The first keys also have many stale reads that the bound allows.
+  const lines = Array.from({ length: 12 }, (_, n) => {
+    const [older, newer, read] = staleRead("k" + n, 100 * n), late = (9 + n) * 1e6;
+    const allowed = Array.from({ length: 12 - n }, (_, i) => ({ ...read, process: `r${n}-${i}` }));
+    return [older, newer, ...allowed, { ...read, invoke: read.invoke + late, return: read.return + late }];
+  }).flat();
+  const page = await tab(t);
+  await load(page, check("keys", [1, [header("kv"), ...lines], "--max-staleness", "10ms"]).file);
+  assert.deepEqual(await page.locator("#list button").allInnerTexts(), [11, 10, 9, 8, 7, 6, 5, 0].map(n => "k" + n));
+  assert.deepEqual(await page.locator("#list [data-label='too stale']").allInnerTexts(), Array(12).fill("1"));
+  assert.match(await text(page, "#unopened p"), /no room to explain 4 more keys/);
+  pinyon(...(await text(page, "#unopened code")).split(" ").slice(1));
+  await load(page, "k4.html");
+  assert.match(await text(page, ".verdict"), /^key k4 /);
+});
+
+// This test is last, because by then another step of CI has usually compiled the adapter for Redis.
+test("the report of a real Redis shows which faults had stale reads, and what a line returned", async t => {
+  const record = duration => pinyon("run", "--store", "redis", "--option", "reads=replica", "--faults", "isolate-one",
+    "--keys", "4", "--rate", "300", "--duration", duration, "--out", "redis").status === 1;
+  assert.ok(["2s", "5s", "15s"].some(record), "a busy machine may miss the stale reads, but not three times");
+  const page = await tab(t);
+  await load(page, "redis/latest/report.html");
+  assert.match(await text(page, "h1"), /^Stale read/);
+
+  const sum = (texts, form) => texts.reduce((n, words) => n + Number(form.exec(words)?.[1] ?? 0), 0);
+  const counted = await page.locator("#by-fault strong").allInnerTexts();
+  const inText = sum([await text(page, ".onset")], /(\d+) stale read/);
+  assert.ok(inText > 0 && sum(counted, /(\d+) stale read/) >= inText, `${counted} lacks some of ${inText}`);
+  await page.locator("#by-fault button").first().click();
+  assert.match(await text(page, "#pane dl"), /a known violation/);
+
+  const events = fs.readFileSync("redis/latest/history.jsonl", "utf8").trim().split("\n").map(line => JSON.parse(line));
+  const gets = new Set(events.filter(e => e.f === "get").map(e => e.id));
+  const index = events.findIndex(e => e.outcome === "ok" && gets.has(e.id) && e.out);
+  await search(page, "line " + (index + 1));
+  await press(page, "Enter");
+  assert.equal(await selected(page), "get = " + events[index].out);
+
+  await explore(page);
+  for (const key of await page.locator("#list button").all()) {
+    await key.click();
+    assert.equal(await page.locator(".verdict.violation:visible").count(), 1);
+  }
 });
