@@ -94,7 +94,10 @@ func (b builder) document(o Options) (doc *document, err error) {
 	for i, p := range b.shown {
 		t := b.article(p, &d.Scenes[i])
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
-			t.Title = "The check left something untested"
+			t.Title = "A requirement was not met"
+			if len(v.Warnings()) > 0 { // a warning can withhold a pass although the user has required nothing
+				t.Title = "The check left something untested"
+			}
 			t.Lead = doc.Summary
 		}
 		doc.Articles = append(doc.Articles, b.applyRunVerdict(t, doc))

@@ -10,9 +10,9 @@ import (
 
 // The tests in the browser have the commoner reasons for a vacuous verdict.
 func TestVacuousPagesSayWhatToDo(t *testing.T) {
-	const untimed = `{"pinyon":"history","version":1,"model":"register"}
-{"process":0,"f":"write","in":1,"outcome":"ok"}
-{"process":1,"f":"read","out":1,"outcome":"ok"}
+	const untimed = `{"pinyon":"history","version":1,"model":"register","level":"linearizable"}
+{"process":0,"f":"write","in":1,"outcome":"ok","invoke":0,"return":0}
+{"process":1,"f":"read","out":1,"outcome":"ok","invoke":0,"return":0}
 `
 	const oneID = `{"pinyon":"history","version":1,"model":"unique-ids"}
 {"process":0,"f":"generate","out":1,"outcome":"ok","invoke":0,"return":1}

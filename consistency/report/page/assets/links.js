@@ -77,7 +77,7 @@ function linkText() {
     for (const place of placesOf(o)) byPlace.set(place, byPlace.has(place) ? undefined : i);
   });
   all("article").forEach((article, n) => linkNames(article, data.scenes[n].core ?? [], byPlace));
-  for (const table of all("#by-fault")) linkNames(table, [], byPlace);
+  for (const table of all("#by-fault, #census")) linkNames(table, [], byPlace);
 }
 
 /** Makes parts of the first drawing links to an operation. @param {CoreOp} o @param {SVGElement[]} shapes */

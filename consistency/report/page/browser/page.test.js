@@ -11,6 +11,8 @@ import { command, launch, load, pinyon, pinyonTo, root } from "./tools.js";
 
 const browser = await launch();
 after(() => browser.close());
+/** For tests that need no options, since a new tab takes longer than most of them. */
+const sharedTab = await tab({ after });
 
 /** Checks a history, and returns the file of its page and the terminal's text. */
 function check(name, [status, lines, ...flags] = histories[name]) {
@@ -506,7 +508,8 @@ function example(name, ...flags) {
 
 const tickCount = async (page, kind) =>
   (await page.$$eval("#run .ticks." + kind, list => list.map(e => e.getAttribute("d")).join())).split("M").length - 1;
-const cells = (page, table) => page.$$eval(table + " tbody tr", rows => rows.map(r => [...r.cells].map(c => c.innerText)));
+const cells = (page, table) =>
+  page.$$eval(table + " tbody tr", rows => rows.map(r => [...r.cells].map(c => c.innerText)));
 const isInSight = (page, selector) => page.$eval(selector, e => {
   const { top, bottom } = e.getBoundingClientRect();
   return top < innerHeight && bottom > 0;
@@ -517,10 +520,11 @@ async function search(page, query) {
   return page.locator("#matches button").allInnerTexts();
 }
 
-test("the file's verdict stays when a key that passes is opened", async t => {
-  const page = await tab(t), easyKey = op("e", "get", 0, 1, { key: "easy", out: null });
+test("the file's verdict stays when a key that passes is opened", async () => {
+  const page = sharedTab, easyKey = op("e", "get", 0, 1, { key: "easy", out: null });
   const [, hardKeys, ...flags] = histories.unknown;
-  const files = { violation: check("stale").file, unknown: check("undecided", [2, [...hardKeys, easyKey], ...flags]).file };
+  const unknown = check("undecided", [2, [...hardKeys, easyKey], ...flags]).file;
+  const files = { violation: check("stale").file, unknown };
   for (const [verdict, file] of Object.entries(files)) {
     await load(page, file);
     await page.locator("#list button").last().click();
@@ -529,8 +533,8 @@ test("the file's verdict stays when a key that passes is opened", async t => {
   }
 });
 
-test("every known violation is marked and counted by fault, and no other stale read looks like one", async t => {
-  const page = await tab(t), { file, terminal } = example("replicas", "--max-staleness", "200ms");
+test("every known violation is marked and counted by fault, and no other stale read looks like one", async () => {
+  const page = sharedTab, { file, terminal } = example("replicas", "--max-staleness", "200ms");
   await load(page, file);
   assert.match(terminal, /at least 3 reads beyond the bound/);
   assert.equal(await tickCount(page, "violations"), 3);
@@ -548,19 +552,21 @@ test("every known violation is marked and counted by fault, and no other stale r
 
   const lines = [header("kv", { level: "sequential" }), ...replicas()];
   const undecided = check("weak", [2, lines, "--engine", "search", "--max-states", "1"]).file;
-  for (const [other, words] of [[check("freshEnough").file, "which the level allows"], [undecided, "not known to be"]]) {
+  const passed = check("freshEnough").file;
+  for (const [other, words] of [[passed, "which the level allows"], [undecided, "not known to be a violation"]]) {
     await load(page, other);
     await page.evaluate(() => jumpTo(data.ops.findIndex(o => o.behind)));
     assert.equal(await page.locator("#run .violations, #lanes .mark:not(.tolerated)").count(), 0);
-    const colors = await page.evaluate(() => [["#run .tolerated", "stroke"], ["#lanes .mark", "fill"], [".soft", "color"]]
-      .map(([selector, property]) => getComputedStyle(document.querySelector(selector))[property]));
+    const colors = await page.evaluate(() =>
+      [["#run .tolerated", "stroke"], ["#lanes .mark", "fill"], [".soft", "color"]]
+        .map(([selector, property]) => getComputedStyle(document.querySelector(selector))[property]));
     assert.equal(new Set(colors).size, 1, colors.join());
     for (const legend of ["#stale-legend", "#behind-legend"]) assert.ok((await text(page, legend)).includes(words));
   }
 });
 
-test("the clearest violation leads, on the terminal too, and no page begins with But", async t => {
-  const page = await tab(t), { file, terminal } = example("split-brain");
+test("the clearest violation leads, on the terminal too, and no page begins with But", async () => {
+  const page = sharedTab, { file, terminal } = example("split-brain");
   await load(page, file);
   assert.match(terminal, /key k1 is not linearizable: stale read[^]*recheck .* --key k1\n/);
   assert.match(await text(page, "article"), /^key k1 [^]*Stale read/);
@@ -568,9 +574,10 @@ test("the clearest violation leads, on the terminal too, and no page begins with
   assert.match(await text(page, ".lead"), /^Node n1 [^]*only if the value is 45\. But "put 47"/);
 });
 
-test("a sweep that passes says beside its verdict that the leader never changed", async t => {
-  const page = await tab(t), events = [{ kind: "leader-change", count: 0 }];
-  const result = seed => JSON.stringify({ store: "kvsplit", faults: "halves", seed, verdict: "consistent", events }) + "\n";
+test("a sweep that passes says beside its verdict that the leader never changed", async () => {
+  const page = sharedTab, events = [{ kind: "leader-change", count: 0 }];
+  const result = seed =>
+    JSON.stringify({ store: "kvsplit", faults: "halves", seed, verdict: "consistent", events }) + "\n";
   fs.mkdirSync("short");
   fs.writeFileSync("short/results.jsonl", [1, 2, 3].map(result).join(""));
   pinyonTo("short.html", "report", "short", "--as", "html");
@@ -580,7 +587,8 @@ test("a sweep that passes says beside its verdict that the leader never changed"
 });
 
 test("a vacuous page says what to do, and --level all has its table", async t => {
-  const page = await tab(t), put = op(0, "put", 0, 1, { key: "x", in: 1 }), get = op(1, "get", 2, 3, { key: "x", out: 1 });
+  const page = sharedTab, put = op(0, "put", 0, 1, { key: "x", in: 1 });
+  const get = op(1, "get", 2, 3, { key: "x", out: 1 });
   for (const [advice, ops, ...flags] of [
     [/the right file/, []],
     [/^Add reads/, [put]],
@@ -597,23 +605,26 @@ test("a vacuous page says what to do, and --level all has its table", async t =>
 
   const { file, terminal } = check("levels", [1, histories.fewReads[1], "--level", "all"]);
   await page.setViewportSize({ width: 390, height: 900 });
+  t.after(() => page.setViewportSize({ width: 1400, height: 900 }));
   await load(page, file);
   const printed = [...terminal.matchAll(/^  (\S+) +(consistent|VIOLATION|unknown|vacuous)/gm)];
   assert.ok(printed.length > 20);
-  assert.deepEqual((await cells(page, "#levels")).map(row => row.slice(0, 2)), printed.map(m => [m[1], m[2].toLowerCase()]));
+  assert.deepEqual((await cells(page, "#levels")).map(row => row.slice(0, 2)),
+    printed.map(m => [m[1], m[2].toLowerCase()]));
   assert.match(await text(page, "#levels"), /strongest levels that hold: /);
   assert.deepEqual(await cutOff(page), []);
 });
 
-test("the search finds a line, a value and an operation, and its query stays text", async t => {
-  const page = await tab(t), get30 = "lines 130 and 132: get = 30 on k3 at n1 by p4";
+test("the search finds a line, a value and an operation, and its query stays text", async () => {
+  const page = sharedTab, get30 = "lines 130 and 132: get = 30 on k3 at n1 by p4";
   await load(page, example("split-brain").file);
   await page.click(".find:visible");
   await page.keyboard.type("line 132"); // it has a key of the page, n
   await press(page, "Enter");
   assert.equal(await selected(page), "get = 30");
   assert.ok(await isInSight(page, "#lanes .ring"));
-  for (const query of ["line 130", "get = 30 k3 p4"]) assert.deepEqual(await search(page, query), [get30]);
+  assert.deepEqual(await search(page, "line 130"), [get30]);
+  assert.deepEqual(await search(page, "get = 30 p4"), [get30, get30.replace("130 and 132", "176 and 179")]);
   const [line, ...values] = await search(page, "30");
   assert.match(line, /^lines (30 and|\d+ and 30:)/);
   assert.ok(values.includes(get30) && values.every(match => /: .*\b30\b/.test(match)), values.join());
@@ -624,14 +635,15 @@ test("the search finds a line, a value and an operation, and its query stays tex
 
   await load(page, check("hostile").file, "#key=" + encodeURIComponent(markup));
   assert.equal((await search(page, markup)).length, 3);
-  assert.deepEqual(await page.evaluate(() => [window.ran, document.scripts.length, document.images.length]), [undefined, 2, 0]);
+  assert.deepEqual(await page.evaluate(() => [window.ran, document.scripts.length, document.images.length]),
+    [undefined, 2, 0]);
   await load(page, check("crowded").file);
   await search(page, "line 99999");
   assert.match(await text(page, "#found"), /includes only [\d,]+ of the 9,003 operations/);
 });
 
-test("the operations in the text and in the first drawing are links into the timeline", async t => {
-  const page = await tab(t, { viewport: { width: 1400, height: 700 } });
+test("the operations in the text and in the first drawing are links into the timeline", async () => {
+  const page = sharedTab;
   await load(page, example("split-brain").file);
   const sentences = page.locator("article:visible > :is(.lead, .why, .onset)");
   const quoted = (await sentences.allInnerTexts()).join().match(/"[^"]+"/g), links = sentences.locator("button");
@@ -648,7 +660,8 @@ test("the operations in the text and in the first drawing are links into the tim
 
   // Two reads have the same text here, and the sentences tell them apart by their lines.
   const again = op("d", "get", 9, 10, { key: "x", out: -1 });
-  await load(page, check("twice", [1, [header("kv"), ...staleRead("x", 0), again, note("pause", 20, 30, "[n1]")]]).file);
+  const lines = [header("kv"), ...staleRead("x", 0), again, note("pause", 20, 30, "[n1]")];
+  await load(page, check("twice", [1, lines]).file);
   await page.click(".onset button");
   assert.match(await text(page, "#pane dl"), /line 5$/);
   assert.match(await text(page, "#by-fault"), /Before the first fault: 2 stale reads, first at line 5\./);
@@ -703,18 +716,19 @@ async function explore(page) {
   assert.deepEqual(await place(), first);
 }
 
-test("zoom keeps the selection, dragging and the wheel pan, and Back and a reload keep the place", async t => {
-  await explore(await open(t, "stale"));
+test("zoom keeps the selection, dragging and the wheel pan, and Back and a reload keep the place", async () => {
+  await load(sharedTab, check("stale").file);
+  await explore(sharedTab);
 });
 
-test("the worst keys can be opened, and a command opens the others", async t => {
+test("the worst keys can be opened, and a command opens the others", async () => {
   // The read of key k<n> is 11 + n ms late. The first keys also have many stale reads that the bound allows.
   const lines = Array.from({ length: 12 }, (_, n) => {
     const [older, newer, read] = staleRead("k" + n, 100 * n), late = (9 + n) * 1e6;
     const allowed = Array.from({ length: 12 - n }, (_, i) => ({ ...read, process: `r${n}-${i}` }));
     return [older, newer, ...allowed, { ...read, invoke: read.invoke + late, return: read.return + late }];
   }).flat();
-  const page = await tab(t);
+  const page = sharedTab;
   await load(page, check("keys", [1, [header("kv"), ...lines], "--max-staleness", "10ms"]).file);
   assert.deepEqual(await page.locator("#list button").allInnerTexts(), [11, 10, 9, 8, 7, 6, 5, 0].map(n => "k" + n));
   assert.deepEqual(await page.locator("#list [data-label='too stale']").allInnerTexts(), Array(12).fill("1"));
@@ -725,11 +739,11 @@ test("the worst keys can be opened, and a command opens the others", async t => 
 });
 
 // This test is last, because by then another step of CI has usually compiled the adapter for Redis.
-test("the report of a real Redis shows which faults had stale reads, and what a line returned", async t => {
+test("the report of a real Redis shows which faults had stale reads, and what a line returned", async () => {
   const record = duration => pinyon("run", "--store", "redis", "--option", "reads=replica", "--faults", "isolate-one",
     "--keys", "4", "--rate", "300", "--duration", duration, "--out", "redis").status === 1;
   assert.ok(["2s", "5s", "15s"].some(record), "a busy machine may miss the stale reads, but not three times");
-  const page = await tab(t);
+  const page = sharedTab;
   await load(page, "redis/latest/report.html");
   assert.match(await text(page, "h1"), /^Stale read/);
 
