@@ -75,12 +75,14 @@ func (b builder) casesByCall() []int32 {
 // A caseCount counts the cases of some period.
 type caseCount struct {
 	stale, other int
-	first        int32 // the first to be called, if there is any
+	first        int32 // the first to return, as in the text; valid only if there is a case
+	firstEnd     int64 // when that was
 }
 
-func (c *caseCount) add(x int32, kind caseKind) {
-	if c.isZero() {
+func (c *caseCount) add(x int32, end int64, kind caseKind) {
+	if c.isZero() || end < c.firstEnd {
 		c.first = x
+		c.firstEnd = end
 	}
 	if kind == staleCase {
 		c.stale++
@@ -112,7 +114,7 @@ func (b builder) countByFault() (faults []faultCases, before caseCount) {
 		overlapsAny := false
 		for _, f := range active {
 			if f.To >= t.from && f.From <= t.end() {
-				f.during.add(x, b.cases[x])
+				f.during.add(x, t.end(), b.cases[x])
 				overlapsAny = true
 			} else if f.To < t.from && (lastHealed == nil || f.To >= lastHealed.To) {
 				lastHealed = f
@@ -122,9 +124,9 @@ func (b builder) countByFault() (faults []faultCases, before caseCount) {
 		switch {
 		case overlapsAny:
 		case lastHealed != nil:
-			lastHealed.after.add(x, b.cases[x])
+			lastHealed.after.add(x, t.end(), b.cases[x])
 		default:
-			before.add(x, b.cases[x])
+			before.add(x, t.end(), b.cases[x])
 		}
 	}
 	return faults, before
