@@ -12,6 +12,9 @@ import (
 // maxComparedKeys is the most keys that are explained in order to choose among them.
 const maxComparedKeys = 8
 
+// maxUnnamed is how many anomalies without a name show that the other keys will hardly have one.
+const maxUnnamed = 3
+
 // leadingViolation returns the index of the violation in parts that a report explains first. parts must not be empty.
 func (in *Input) leadingViolation(parts []*spec.Part) int {
 	x := in.explanations()
@@ -28,6 +31,7 @@ func (in *Input) leadingViolation(parts []*spec.Part) int {
 // that, it returns the first that does not merely blame the hints, or else the first of all.
 func (in *Input) clearestViolation(parts []*spec.Part) int {
 	unnamed := -1
+	unnamedCount := 0
 	for i, p := range parts {
 		if i >= maxComparedKeys { // an explanation is expensive, so later parts get only the cheap test
 			if unnamed < 0 && !mayBlameHints(p) {
@@ -45,8 +49,9 @@ func (in *Input) clearestViolation(parts []*spec.Part) int {
 		if unnamed < 0 {
 			unnamed = i
 		}
+		unnamedCount++
 		// Facts come from the most expensive kind of explanation, which the other keys would probably need too.
-		if a.Facts != nil {
+		if a.Facts != nil || unnamedCount == maxUnnamed {
 			break
 		}
 	}

@@ -39,6 +39,9 @@ func (in *Input) vacuousAdvice() string {
 		}
 	}
 	switch {
+	case in.Verdict.Counts.Constrained == 0 && hasOnlyWrites(v) && counts.Fail+counts.Info > 0:
+		return "No read returned a result. If the reads failed, look at their errors, and remove the cause. " +
+			"Otherwise add reads of the keys that your test writes."
 	case in.Verdict.Counts.Constrained == 0 && hasOnlyWrites(v):
 		return "Add reads of the keys that your test writes, and record what they return."
 	case v.NoRealTime():

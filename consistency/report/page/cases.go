@@ -27,7 +27,7 @@ func (r *run) knownCases(shown []*spec.Part) []caseKind {
 	kinds := make([]caseKind, len(r.byCall))
 	keyHasCase := make([]bool, len(r.keys))
 	add := func(x int32, name anomaly.Name) {
-		if name == anomaly.StaleRead || r.age(x).Versions > 0 {
+		if name == anomaly.StaleRead {
 			kinds[x] = staleCase
 		} else if kinds[x] == noCase {
 			kinds[x] = otherCase

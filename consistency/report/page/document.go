@@ -94,10 +94,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	for i, p := range b.shown {
 		t := b.article(p, &d.Scenes[i])
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
-			t.Title = "A requirement was not met"
-			if len(v.Warnings()) > 0 { // a warning can withhold a pass although the user has required nothing
-				t.Title = "The check left something untested"
-			}
+			t.Title = "The check tested too little" // for --require, or for a warning that withholds the pass
 			t.Lead = doc.Summary
 		}
 		doc.Articles = append(doc.Articles, b.applyRunVerdict(t, doc))
@@ -105,7 +102,8 @@ func (b builder) document(o Options) (doc *document, err error) {
 	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)
 	doc.Keys, doc.MoreKeys = b.keyRows()
 	doc.Unopened = b.unopenedKeys()
-	doc.Passed = b.in.Verdict.Kind == spec.Consistent
+	// If only the measurement has used hints, it may know of stale reads that the check could not see.
+	doc.Passed = b.in.Verdict.Kind == spec.Consistent && len(b.in.StalenessOracles()) == len(b.in.CheckedOracles)
 	doc.Stale = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Stale > 0 })
 	doc.Late = slices.ContainsFunc(doc.Keys, func(k keyRow) bool { return k.Late != "" })
 	doc.Forbidden = len(b.forbidden) > 0 &&

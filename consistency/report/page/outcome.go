@@ -53,6 +53,7 @@ func (b builder) applyRunVerdict(a article, doc *document) article {
 		}
 	}
 	a.Kind = verdict.Kind()
+	a.Advice = "" // it is about the verdict of the history
 	a.Headline = string(verdict)
 	return a
 }

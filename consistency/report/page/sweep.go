@@ -213,7 +213,9 @@ func (b sweepBuilder) addMissingFailover(d *sweepDocument) {
 		didNotPass := func(r report.SweepRun) bool {
 			return r.Store == reach.Store && !r.Passed() && r.Verdict != report.NotCompleted
 		}
-		if reach.Kind == report.EventLeaderChange && reach.Runs == 0 && !slices.ContainsFunc(b.Runs, didNotPass) {
+		passed := func(r report.SweepRun) bool { return r.Store == reach.Store && r.Passed() }
+		passedAll := slices.ContainsFunc(b.Runs, passed) && !slices.ContainsFunc(b.Runs, didNotPass)
+		if reach.Kind == report.EventLeaderChange && reach.Runs == 0 && passedAll {
 			stores = append(stores, reach.Store)
 		}
 	}
@@ -225,7 +227,11 @@ func (b sweepBuilder) addMissingFailover(d *sweepDocument) {
 		d.Title += ", but no failover of " + names + " was tested"
 	}
 	d.Caveat = "In the runs of " + names + ", the leader was never seen to change. If the store should fail over, " +
-		"make the faults last longer with --duration, and aim them at the leader with --faults isolate-leader."
+		"make the faults last longer with --duration"
+	if !slices.ContainsFunc(b.Runs, func(r report.SweepRun) bool { return r.Faults == "isolate-leader" }) {
+		d.Caveat += ", and aim them at the leader with --faults isolate-leader"
+	}
+	d.Caveat += "."
 }
 
 // A gridAxis collects the stores, or the fault profiles, in the order in which they first appear.

@@ -29,12 +29,15 @@ function isQuotationOf(quotation, text) {
  * @param {CoreOp[]} core
  */
 function quotedOp(quotation, qualifiers, core) {
-  const [key, process] = [/ on ([^\s,]+)/, / by ([^\s,]+)/].map(form => form.exec(qualifiers)?.[1].replace(/\.$/, ""));
+  const [key, process] = [/ on (?:"([^"]*)"|([^\s,]+))/, / by (?:"([^"]*)"|([^\s,]+))/].map(form => {
+    const [, quoted, plain] = form.exec(qualifiers) ?? [];
+    return quoted ?? plain?.replace(/\.$/, "");
+  });
   const fits = (/** @type {number} */ i) => i >= 0 && isQuotationOf(quotation, data.ops[i].text);
   // A core has texts of its own. For example, a call that was still running has no result there.
   let ops = core.filter(o => o.at >= 0 && (fits(o.at) || isQuotationOf(quotation, o.text))).map(o => o.at);
   if (!ops.length && data.ops.length === data.total) ops = [...data.ops.keys()].filter(fits);
-  if (ops.length > 1 && key) ops = ops.filter(i => data.ops[i].key === key);
+  if (key) ops = ops.filter(i => !data.ops[i].key || isQuotationOf(key, data.ops[i].key));
   if (ops.length > 1 && process) ops = ops.filter(i => processName(data.ops[i].process) === process);
   return ops.length === 1 ? ops[0] : undefined;
 }
@@ -43,7 +46,7 @@ function quotedOp(quotation, qualifiers, core) {
 const placeForm = String.raw`\b(?:line|op) \d+\b|[^\s(]+:\d+\b`;
 /** Matches a quotation with the words that qualify it, or a place, or a word that may be a transaction's label. */
 const nameForm = new RegExp(
-  String.raw`(?<quoted>"[^"]+"|(?<!\w)'[^"']*"[^']*')(?<qualifiers>(?: (?:on|at|by) [^\s"']+)*)` +
+  String.raw`(?<quoted>"[^"]+"|(?<!\w)'[^"']*"[^']*')(?<qualifiers>(?: (?:on|at|by) (?:"[^"]*"|[^\s"']+))*)` +
   String.raw`(?: \((?<cited>${placeForm})\))?|(?<place>${placeForm})|(?<word>[\p{L}\p{N}_-]+)`, "gu");
 
 /**

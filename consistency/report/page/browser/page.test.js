@@ -565,6 +565,22 @@ test("every known violation is marked and counted by fault, and no other stale r
   }
 });
 
+test("a stale read that only unchecked hints show is not called allowed", async () => {
+  const put = (value, revision) => op(0, "put", 2 * revision, 2 * revision + 1, { key: "x", in: value, hints: { revision } });
+  const get = op(1, "get", 8, 9, { key: "x", out: 1, hints: { revision: 1, mod_revision: 1 } });
+  await load(sharedTab, check("unhinted", [0, [header("kv"), put(1, 1), put(2, 2), put(1, 3), get]]).file);
+  assert.match(await text(sharedTab, "#stale-legend"), /not known to be a violation/);
+});
+
+test("a link leads to the operation on the key that the text names", async () => {
+  const staleRead = (process, key, at) => [op(process, "put", 0, 1, { key, in: 1 }),
+    op(process, "put", at, at + 1, { key, in: 2 }), op(process + 1, "get", at + 2, at + 3, { key, out: 1 })];
+  const lines = [header("kv"), ...staleRead(0, "user 1", 200), ...staleRead(2, "user 2", 2)];
+  await load(sharedTab, check("spaces", [1, lines]).file);
+  await sharedTab.locator("article :has-text('The first one is') > button.link").first().click();
+  assert.match(await text(sharedTab, "#pane"), /user 2/);
+});
+
 test("the clearest violation leads, on the terminal too, and no page begins with But", async () => {
   const page = sharedTab, { file, terminal } = example("split-brain");
   await load(page, file);
@@ -592,6 +608,7 @@ test("a vacuous page says what to do, and --level all has its table", async t =>
   for (const [advice, ops, ...flags] of [
     [/the right file/, []],
     [/^Add reads/, [put]],
+    [/^No read returned a result/, [put, op(1, "get", 2, 3, { key: "x", outcome: "fail" })]],
     [/^Every call failed/, [{ ...put, outcome: "fail" }]],
     [/hints that oracle etcd reads \(revision.*--oracle none/, [put, get], "--oracle", "etcd"],
   ]) {
@@ -599,7 +616,7 @@ test("a vacuous page says what to do, and --level all has its table", async t =>
     assert.match(await text(page, ".lead + .advice"), advice);
   }
   await load(page, check("reads", [3, [header("kv"), { ...get, out: null }]]).file);
-  assert.equal(await text(page, "h1"), "The check left something untested");
+  assert.equal(await text(page, "h1"), "The check tested too little");
   assert.match(await text(page, ".lead"), /do as the warning says.* nothing-changed/);
   assert.match(await text(page, ".notice"), /^Warning: .*Check that the history has the writes.*\[nothing-changed\]$/);
 
