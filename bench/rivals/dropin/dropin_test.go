@@ -112,6 +112,7 @@ func TestSameExportedNames(t *testing.T) {
 	additions := []string{
 		"LinearizationInfo.String", "Model[Like]", "Model[Items]",
 		"Model[Order]", "NondeterministicModel[Order]", "Ordering",
+		"Model[Transitive]", "NondeterministicModel[Transitive]",
 		"Model[PendingExpires]", "NondeterministicModel[PendingExpires]",
 		"Model[Allow]", "NondeterministicModel[Allow]",
 		"[HardBefore]", "[HardAfter]", "[SoftBefore]", "[SoftAfter]", "[Unordered]",
