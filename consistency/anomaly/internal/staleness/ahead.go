@@ -21,6 +21,10 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 	if s.Name != taxonomy.StaleRead && s.Name != taxonomy.SessionBroken || x < 0 {
 		return nil
 	}
+	// A cycle of transactions names a write that the read missed by its value, which is true whatever the hint says.
+	if slices.ContainsFunc(s.Links, func(l story.Link) bool { return l.Dependency == "rw" }) {
+		return nil
+	}
 	isHintedLater := func(w int32) bool {
 		why := e.Reason(x, w)
 		return e.IsUpdate(w) && why != nil && why.Hint
