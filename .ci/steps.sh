@@ -6,6 +6,8 @@ step-install() {
 	go version
 	go mod download
 	go mod download -C internal/testkit/thirdparty
+	# Steps that run at the same time would each build this, and one could start the file while another still writes it.
+	go -C .ci/tools tool -n stricttest >/dev/null
 	local program missing=()
 	for program in gcc git python3 redis-server; do # cgo and the race detector need gcc
 		command -v $program >/dev/null || missing+=("$program")
