@@ -569,7 +569,7 @@ test("a stale read that only unchecked hints show is not called allowed", async 
   const put = (value, revision) => op(0, "put", 2 * revision, 2 * revision + 1, { key: "x", in: value, hints: { revision } });
   const get = op(1, "get", 8, 9, { key: "x", out: 1, hints: { revision: 1, mod_revision: 1 } });
   await load(sharedTab, check("unhinted", [0, [header("kv"), put(1, 1), put(2, 2), put(1, 3), get]]).file);
-  assert.match(await text(sharedTab, "#stale-legend"), /not known to be a violation/);
+  assert.match(await text(sharedTab, "#behind-legend"), /not known to be a violation/);
 });
 
 test("a link leads to the operation on the key that the text names", async () => {
