@@ -81,6 +81,13 @@ func (in *Input) strongestIsolationNote(ctx context.Context) holdsNote {
 	}
 	// glossed adds a short explanation to a level's name, and undecided a remark on levels without a verdict.
 	levels := phrase.And(phrase.Each(ladder.Strongest, glossed)) + undecided(ladder)
+	// A check at such a level would be vacuous, so the sentence must not promise a plain pass.
+	isIncomplete := func(r consistency.Rung) bool {
+		return r.Unchecked != "" && slices.Contains(ladder.Strongest, r.Level)
+	}
+	if i := slices.IndexFunc(ladder.Rungs, isIncomplete); i >= 0 {
+		levels += ", but there " + ladder.Rungs[i].Unchecked
+	}
 	return strongestNote(levels, len(ladder.Strongest))
 }
 

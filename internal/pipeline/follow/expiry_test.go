@@ -102,3 +102,18 @@ func TestOverdueCallCompletes(t *testing.T) {
 		}
 	}
 }
+
+// The model etcd lets no lease expire, so the loss of a key under a lease with a time to live is no violation.
+func TestLeaseMayExpireLongAfterItsGrant(t *testing.T) {
+	for grant, isViolation := range map[string]bool{`{"lease":7,"ttl":5}`: false, `{"lease":7}`: true} {
+		steps := except(map[int]string{
+			0:   "lease-grant " + grant + " = {}",
+			1:   `put {"key":"leased","value":"v","lease":7} = {}`,
+			900: `range {"key":"leased"} = {"count":0}`,
+		}, inTurn(`put {"key":"other","value":"N"} = {}`))
+		r := follow(t, pipeline.Options{}, Options{}, script(`"model":"etcd"`, 1000, steps))
+		if (r.Kind == spec.Violation) != isViolation || strings.Contains(r.text, "this lease has a ttl") == isViolation {
+			t.Errorf("after the grant %s: %s", grant, r.text)
+		}
+	}
+}
