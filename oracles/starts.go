@@ -25,18 +25,23 @@ func (d *document) withStarts(v *history.View, r *order.Rules) *document {
 	with.orderBy.read = anyParts([]string{startHint})
 	with.orderBy.byKind = true
 	with.hasStarts = true
+	var obstacle string
 	switch {
 	case d.design.reads != readsExact:
-		r.Notice("%s is not used, since with %s=%s no timestamp describes a snapshot", startHint, readsSetting, d.design.reads)
+		obstacle = fmt.Sprintf("with %s=%s no timestamp describes a snapshot", readsSetting, d.design.reads)
 	case d.design.serialOrder == serialDiffers:
-		r.Omit("with %s=%s, %s is not used", serialOrder, serialDiffers, startHint)
+		obstacle = fmt.Sprintf("with %s=%s the timestamps are no serial order", serialOrder, serialDiffers)
 	case !with.hasOneNotation(v):
-		r.Omit("%s is not used, since it is not written like %s; record both in one form, or rename a hint that is "+
-			"not the timestamp of a snapshot", startHint, d.orderBy.write[0].name)
+		obstacle = "it is not written like " + d.orderBy.write[0].name
 	default:
 		return &with
 	}
-	return d
+	// Beside a start timestamp, the commit timestamp of a read-only transaction may be anything, such as 0.
+	with.orderBy.read = nil
+	with.hasStarts = false
+	r.Omit("%s is not used, and read-only transactions are not ordered, since %s; if it is not the timestamp of a "+
+		"snapshot, rename it", startHint, obstacle)
+	return &with
 }
 
 // hasOneNotation reports whether the hints by which d sorts can all be compared with each other.

@@ -245,15 +245,12 @@ func TestStartTimestamps(t *testing.T) {
 		{"serializable", "", "1", `"start_ts":201,"commit_ts":200`, "start_ts 201, which is after its own commit_ts 200"},
 		{"serializable", "", "1", `"commit_ts":200`, "start_ts is missing from 1 of the transactions that write"},
 		{"read-committed", "", "null", missed, "some transactions were not checked against their start timestamps"},
-		{"snapshot-isolation", ":reads=at-most", "null", missed, "consistent: snapshot-isolation"},
-		{"serializable", ":serial-order=differs", "null", missed, "with serial-order=differs, start_ts is not used"},
+		{"snapshot-isolation", ":reads=at-most", "null", missed, "since with reads=at-most no timestamp describes"},
+		{"serializable", ":serial-order=differs", "null", missed, "the timestamps are no serial order"},
 		{"snapshot-isolation", ":reads=exact", "1", `"start_ts":[150,0],"commit_ts":200`, "it is not written like commit_ts"},
 		{"snapshot-isolation", ":reads=exact", "1", `"start_ts":"0/16B3748","commit_ts":200`, "it is not written like commit_ts"},
 	} {
 		text := strings.ReplaceAll(history("rw-register", c.found, c.hints), `"hints"`, `"outcome":"ok","hints"`)
-		if c.oracle != "" {
-			text = strings.Replace(text, `"commit_ts":0`, `"commit_ts":210`, 1)
-		}
 		path := savedAs(t, "h.jsonl", text)
 		r, err := checkFileAllowing(t.Context(), path, pinyon.Options{Level: c.level, Oracles: []string{"commit-order" + c.oracle}})
 		if err != nil {
@@ -262,6 +259,9 @@ func TestStartTimestamps(t *testing.T) {
 		got := strings.Join(strings.Fields(r.String()+strings.Join(r.Report.WarningLines(), " ")), " ")
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s, %s: want %q, got %s", c.level, c.hints, c.want, got)
+		}
+		if c.oracle != "" && r.Kind == spec.Violation { // the commit_ts 0 of the last transaction must not count
+			t.Errorf("%s, %s: %s", c.oracle, c.hints, got)
 		}
 		if len(r.Report.WarningLines()) > 0 && r.Kind != spec.Violation {
 			continue
