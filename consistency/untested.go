@@ -59,34 +59,33 @@ func (p Pass) WarnIfUntested(ctx context.Context) effects.Changes {
 	return c
 }
 
-// rewritesOnlySameValues reports whether some key is written more than once, but all writes of a key store the same
-// value, and no hints tell them apart.
-func (p Pass) rewritesOnlySameValues() (isRewritten bool) {
+// rewritesOnlySameValues reports whether some key is written again after a write of it has returned, but all writes of a
+// key store the same value, and no hints tell them apart. Writes that all overlap may just have raced to set the key.
+func (p Pass) rewritesOnlySameValues() bool {
 	v := p.Subject.View
 	if v.Read == nil || p.Subject.Transactional || len(p.Oracles) > 0 {
 		return false
 	}
-	firstWrite := map[int32]int32{}
-	completed := map[int32]int{} // writes, by key
-	for x := range int32(v.N) {
-		if v.Read[x] || v.Idle[x] {
-			continue
-		}
-		first, isWritten := firstWrite[v.Key[x]]
-		if !isWritten {
-			first = x
-			firstWrite[v.Key[x]] = x
-		}
-		if value := v.Effect(x).Stores; value == history.Absent || value != v.Effect(first).Stores {
+	writes := algo.Filter(v.Positions(), func(x int32) bool { return !v.Read[x] && !v.Idle[x] })
+	stored := map[int32]history.Value{} // by key
+	for _, x := range writes {
+		value := v.Effect(x).Stores
+		if other, isWritten := stored[v.Key[x]]; value == history.Absent || isWritten && value != other {
 			return false
 		}
-		if !v.Info[x] && !v.Info[first] {
-			completed[v.Key[x]]++
-			// Two clients that each write once may just have raced to set the key.
-			isRewritten = isRewritten || completed[v.Key[x]] > 2 || x != first && v.Process[x] == v.Process[first]
+		stored[v.Key[x]] = value
+	}
+	clock := v.Clock().Exact()
+	firstToReturn := map[int32]int32{} // by key
+	for _, x := range algo.Filter(order.ByReturn(v), func(x int32) bool { return !v.Read[x] && !v.Idle[x] && !v.Info[x] }) {
+		first, isWritten := firstToReturn[v.Key[x]]
+		if !isWritten {
+			firstToReturn[v.Key[x]] = x
+		} else if v.NoRealTime() || v.Process[first] == v.Process[x] || clock.ReturnedBefore(int(first), int(x)) {
+			return true
 		}
 	}
-	return isRewritten
+	return false
 }
 
 // warnOfBounds warns of a bound on staleness that no read could have exceeded.
