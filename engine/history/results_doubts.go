@@ -31,6 +31,13 @@ func MayReportNoRoom(text string) bool {
 	return strings.Contains(text, "full") || strings.Contains(text, "drop")
 }
 
+// IsFailureWord reports whether a text is one word that starts like those of MayReportFailure, such as "busy" or "Refused".
+func IsFailureWord(text string) bool {
+	text = strings.ToLower(text)
+	isWord := !strings.ContainsFunc(text, func(c rune) bool { return c < 'a' || c > 'z' })
+	return isWord && slices.ContainsFunc(failureParts, func(part string) bool { return strings.HasPrefix(text, part) })
+}
+
 // MayReportFailure reports whether a text has a word with which stores and clients report a refusal or an error. It errs
 // on the side of yes, which only makes Pinyon ask for a clearer result, or keeps it from assuming success.
 func MayReportFailure(text string) bool {

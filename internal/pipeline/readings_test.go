@@ -65,6 +65,9 @@ func TestOtherReadingsOfResults(t *testing.T) {
 		{"kv", `put 5 -; get - "LOADING\u0020data"; get - 5`, "", "is an error, there is no violation"},
 		{"kv", `put 5 -; get - "BUSY"; get - 5`, "get:*=value", "value nobody wrote"},
 		{"kv", `put 5 -; put 6 -; get - "BUSY"; get - 5`, "", "not linearizable"},
+		{"kv", `put "node1-1" -; get - "node1-7"; get - "node1-1"`, "", "value nobody wrote"},
+		{"kv", `put "apple" -; get - "cherry"; get - "apple"`, "", "value nobody wrote"},
+		{"kv", `put "apple" -; get - "busy"; get - "apple"`, "", "is an error, there is no violation"},
 		{"kv", `put "a" -; get - "ghost"; get - "a"`, "", "value nobody wrote"},
 		// A pass needs the other reading too, unless the history speaks against it.
 		{"mutex", "lock - 256; unlock - -; lock - 0", "", "If 0 is a refusal, there is a violation"},

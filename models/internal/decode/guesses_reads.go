@@ -253,7 +253,8 @@ func (b *Binder) addErrorAlternative(g *reading.Guess, t *tally, results []resul
 		}
 		// Each store has its own errors, such as BUSY, or "LOADING the dataset".
 		text, _ := v.Str()
-		mayBeMessage := history.MayReportFailure(text) || strings.Contains(text, " ") && forms.isUnlike(v)
+		mayBeMessage := history.IsFailureWord(text) ||
+			forms.isUnlike(v) && (history.MayReportFailure(text) || strings.Contains(text, " "))
 		return mayBeMessage && !meansNothing(v) && !mayBeAppended(v) && !b.definesResults(t.o)
 	})
 	if len(failures) > 0 {

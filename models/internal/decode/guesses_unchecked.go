@@ -34,7 +34,12 @@ func (b *Binder) guessDropped(t *tally) reading.Guess {
 	}
 	g := b.guessUnchecked(t)
 	at := slices.IndexFunc(t.results, func(r result) bool { return r.value == history.Null })
-	if g.Unchecked != nil || at < 0 || t.echo.calls == 0 && t.booleans == 0 && !t.saysMore {
+	isOtherSuccess := func(r result) bool {
+		meaning, _ := b.chosenMeaning(r)
+		return r.value != history.Null && meaning != reading.Refused
+	}
+	saysDoneOtherwise := t.echo.calls > 0 || t.booleans > 0 || t.saysMore && slices.ContainsFunc(t.results, isOtherSuccess)
+	if g.Unchecked != nil || at < 0 || !saysDoneOtherwise {
 		return g
 	}
 	// A client that says "done" in two ways probably means something by the difference.
