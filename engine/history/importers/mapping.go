@@ -65,7 +65,7 @@ Columns:
     receipt  the name of a delivery, by which an ack refers to its element
     pair     with type: what a request shares with its response. The two are
              then one row, in which answer.c is the response's column c.
-             Without a clock, use invoke=(row),return=answer.(row)
+             time is read in both. Without it, use invoke=(row),return=answer.(row)
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,
@@ -76,8 +76,8 @@ Columns:
 A column may be a path, such as data.value. In a list or a text, args.0 is the
 first element or word, and url.cas is what follows cas=. rows.*.id is the id of
 each element. a+b joins columns, as in process=host+thread or invoke=date+time,
-except in type, found, took, prefix and steps. Repeating process or key joins
-too. A backslash escapes the next character.
+except in type, found, took, prefix and steps. Repeating process, key or error
+joins too. A backslash escapes the next character.
 
 Words, with defaults in brackets. To give several, separate them by |, or repeat
 the name:
@@ -255,7 +255,7 @@ func (m *Mapping) assign(name, value string) error {
 	isUnit = isUnit && (name == "unit" || slices.Contains(timeColumns, timed))
 	op = opName(logtext.Unescape(op))
 	base, operation, _ := strings.Cut(name, ".")
-	mayRepeat := name == "process" || name == "key" // the order of their columns does not matter
+	mayRepeat := name == "process" || name == "key" || name == "error" // the order of their columns does not matter
 	switch {
 	case m.choices[name] != "", m.columns[name] != nil && !mayRepeat,
 		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "", name == "request" && m.request != nil:

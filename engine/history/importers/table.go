@@ -321,6 +321,10 @@ func (r *tableReader) checkSeen() error {
 		// that it found none.
 		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
 		if !hasEnough && !mayBeNowhere {
+			if r.m.columns["pair"] != nil && !strings.HasPrefix(missing[0], answerPrefix+".") {
+				return r.src.errorOn(1, "no request has %q (mapping %s); for a column of the response, write %s.%s",
+					missing[0], r.m.assignment(name), answerPrefix, missing[0])
+			}
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
 		r.rep.add(unmatchedHarmless, "%s", text)
@@ -586,6 +590,9 @@ func (r *tableReader) operation(row *tableRow) error {
 				"outcome; map a column with outcome= that says fail if it had no effect, or info if that is unknown", f)
 		}
 		r.warnOfErrorWithoutOutcome(row.line)
+	}
+	if u.hasOutcome && u.outcome == evOK && !u.saysNo() {
+		r.doubtErrorBesideSuccess(u, op.Error, row.line)
 	}
 	r.x.add(process, op, row.line)
 	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = u.outcome == evFail && history.IsConditional(f) && op.Error == ""

@@ -178,7 +178,7 @@ func (d *deriver) applyCondition(row *tableRow) error {
 // keepAnswerOfDelete makes the shared cell of a conditional delete its result, since a delete stores nothing. But the
 // cell may also be a filler, or repeat the value that the delete expected.
 func (d *deriver) keepAnswerOfDelete(row *tableRow, u *rule, shared cell, expected history.Value) {
-	isFiller := orNull(shared.v) == history.Null || shared.text == "" || shared.text == "-" || looksNull(shared)
+	isFiller := orNull(shared.v) == history.Null || shared.text == "" || looksNull(shared)
 	switch {
 	case !u.isShared, d.txns != nil, isFiller, u.outcome != evOK, u.meaning != "":
 	case shared.v == expected, shared.v.Kind() == expected.Kind() && isRefusal(shared.v):

@@ -78,6 +78,7 @@ func (m *Mapping) completeDerived() {
 	if m.columns["pair"] != nil && m.columns["type"] != nil {
 		m.columns["direction"] = m.columns["type"]
 		delete(m.columns, "type")
+		m.splitTimeOfPairs()
 	}
 	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" || m.words["skip"] != nil ||
 		m.word(anyOtherStatus, "ok", "fail", "info") != "" ||

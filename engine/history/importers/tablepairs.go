@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // answerPrefix starts the path of a column of the response, as in answer.status.
@@ -17,6 +18,24 @@ const answerPrefix = "answer"
 // positionColumn is a column that paired rows have besides their own: the position of each in the file. It serves as
 // the clock of a log that has none.
 const positionColumn = "(row)"
+
+// splitTimeOfPairs makes time= the call time of a request and the return time of its response. As the only time of the
+// joined row, it would show no real time.
+func (m *Mapping) splitTimeOfPairs() {
+	time := m.columns["time"]
+	if time == nil || m.columns["invoke"] != nil || m.columns["return"] != nil || m.columns["took"] != nil {
+		return
+	}
+	m.columns["invoke"] = time
+	m.columns["return"] = algo.Map(time, func(c column) column {
+		return column{text: answerPrefix + "." + c.text, parts: slices.Concat([]string{answerPrefix}, c.parts)}
+	})
+	delete(m.columns, "time")
+	if unit := m.units["time"]; unit != 0 {
+		m.units["invoke"] = unit
+		m.units["return"] = unit
+	}
+}
 
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.
 func (r *tableReader) rows(visit func(*tableRow) error) error {

@@ -178,3 +178,22 @@ func (r *tableReader) unmappedStatus(row *tableRow) error {
 		"answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
 		orNone(c.text))
 }
+
+// IsError reports whether the text in a column of errors tells of one. Logs fill that column with -, none or 0 otherwise.
+func IsError(text string) bool {
+	switch history.WordOfText(text) {
+	case history.WordBlank, history.WordNull, history.WordSuccess:
+		return false
+	}
+	return text != "0" && !strings.EqualFold(text, "false")
+}
+
+// doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error message which the
+// mapping does not explain. A status is often set before the reply has arrived.
+func (r *tableReader) doubtErrorBesideSuccess(u *rule, message string, line int32) {
+	if IsError(message) && message != u.kind.status && r.m.word(message, "ok") == "" {
+		r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; if it may "+
+			"not have taken effect, put %s+ before the columns of outcome=, and add the error to info=. Otherwise add it "+
+			"to ok=", line, r.m.joined("error"))
+	}
+}

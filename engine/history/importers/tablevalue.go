@@ -107,9 +107,17 @@ func saysNothing(c cell) bool {
 	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v)
 }
 
+// onlySaysMissing reports whether a result says no more than that nothing was found, as {"error":"not found"} does.
+func onlySaysMissing(v history.Value) bool {
+	if members, isObject := v.Members(); isObject {
+		return algo.All(members, func(m history.Member) bool { return onlySaysMissing(m.Value) })
+	}
+	return saysNothing(cell{v: v}) || isRefusal(v)
+}
+
 // doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same.
 func (r *tableReader) doubtValueOfMiss(out cell) {
-	if !saysNothing(out) && !isRefusal(out.v) {
+	if !onlySaysMissing(out.v) {
 		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
 			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
 			out.line, orNone(out.v.Text()))

@@ -71,10 +71,18 @@ func (d *Draft) standsForItself(column string) bool {
 	role := roleOf(column)
 	describesCall := func(field string) bool {
 		own := roleOf(field)
-		return slices.Contains([]string{"f", "key", "value"}, own) || role == "out" && own == "outcome"
+		isStatus := role == "out" && own == "outcome" && !d.isFieldOfInput(fieldOf(field))
+		return slices.Contains([]string{"f", "key", "value"}, own) || isStatus
 	}
 	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
 		role != "" && !slices.ContainsFunc(fields, describesCall)
+}
+
+// isFieldOfInput reports whether the inputs have a field of this name. In an output, it is then part of the stored data.
+func (d *Draft) isFieldOfInput(name string) bool {
+	return slices.ContainsFunc(d.sample.Columns, func(column string) bool {
+		return slices.Contains([]string{"in", "value"}, roleOf(column)) && d.Has(column+"."+name)
+	})
 }
 
 // unnamedColumns returns the columns that the user has not named, at least not for all operations that fill them.
@@ -234,7 +242,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 		case mayBeTime && unit != "":
 			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%s)", unit)
 		case mayBeTime && isFraction(rows[0].Text(column)):
-			about += " (a time needs its unit too, as in unit=s)"
+			about += " (a time needs its unit too, as in unit=s or unit=ms)"
 		case rows[0].Cell(column).Kind() == history.KindArray:
 			about += fmt.Sprintf(" (its elements are columns too, as in key=%s.0)", logtext.Escape(column))
 		}

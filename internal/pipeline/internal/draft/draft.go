@@ -28,11 +28,13 @@ type Given struct {
 
 // Draft is a mapping that may have holes.
 type Draft struct {
-	given     Given
-	sample    *importers.Sample
-	isJoined  bool     // the sample has the rows of several files
-	parts     []string // the assignments that are settled
-	mapping   *importers.Mapping
+	given    Given
+	sample   *importers.Sample
+	isJoined bool     // the sample has the rows of several files
+	parts    []string // the assignments that are settled
+	// assumed is an assignment, or "", that is still a question. Further questions are asked as if it were the answer.
+	assumed   string
+	mapping   *importers.Mapping // of parts and assumed
 	questions []question
 	// openColumns are those whose role is a question.
 	openColumns []string
@@ -85,6 +87,7 @@ func New(paths []string, given Given) (*Draft, error) {
 	case d.questions == nil:
 		if !given.HasAllColumns {
 			d.askAboutColumns(d.assignColumns())
+			d.assumeOperationColumn()
 		}
 		d.askAboutOperations()
 		d.askAboutStatuses()
@@ -144,7 +147,7 @@ func (d *Draft) findListOfRows() string {
 func (d *Draft) settle(parts ...string) {
 	d.parts = append(d.parts, parts...)
 	how := d.given.Options
-	how.Map = strings.Join(d.parts, ",")
+	how.Map = phrase.JoinNonEmpty(",", strings.Join(d.parts, ","), d.assumed)
 	if m, _ := how.Mapping(); m != nil { // it may be incomplete
 		d.mapping = m
 	}
@@ -195,7 +198,7 @@ func (d *Draft) AddsNothing() bool {
 }
 
 // HasOperation reports whether the draft has a column for the name of the operation.
-func (d *Draft) HasOperation() bool { return d.mapping.HasOperation() }
+func (d *Draft) HasOperation() bool { return d.mapping.HasOperation() && d.assumed == "" }
 
 // Has reports whether some row fills a column.
 func (d *Draft) Has(column string) bool { return slices.Contains(d.sample.Columns, column) }

@@ -14,6 +14,7 @@ import (
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 	"pinyon/models"
 )
 
@@ -50,6 +51,25 @@ func (d *Draft) operations() []models.OpDoc {
 	return slices.Concat(algo.Map(models.All(), func(e models.Entry) []models.OpDoc { return e.Ops })...)
 }
 
+// assumeOperationColumn is for a table in which no name says which column has the operation. If only one open column has
+// the name of a known operation, the questions that would follow from that answer are asked now. The column stays a hole.
+func (d *Draft) assumeOperationColumn() {
+	known := d.operations()
+	candidates := algo.Filter(d.openColumns, func(column string) bool {
+		texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return strings.ToLower(r.Text(column)) })
+		return len(texts) <= maxAlike && slices.ContainsFunc(texts, func(text string) bool { return indexOf(text, known) >= 0 })
+	})
+	if d.isOpen("f") && len(candidates) == 1 {
+		d.assumed = "f=" + logtext.Escape(candidates[0])
+		d.settle()
+	}
+}
+
+// indexOf returns the index of the operation that has the name or alias f, or -1.
+func indexOf(f string, known []models.OpDoc) int {
+	return opname.Find(f, len(known), func(i int) (string, []string) { return known[i].F, known[i].Aliases })
+}
+
 // rowsByOperation groups the rows by their operation, and returns the first groups.
 func (d *Draft) rowsByOperation() [][]importers.SampleRow {
 	groups := algo.GroupBy(d.sample.Rows, d.operationOf)
@@ -63,7 +83,7 @@ func (d *Draft) askAboutOperations() {
 	for _, rows := range d.rowsByOperation() {
 		recorded := d.operationOf(rows[0])
 		f := d.mapping.Operation(recorded)
-		at := opname.Find(f, len(known), func(i int) (string, []string) { return known[i].F, known[i].Aliases })
+		at := indexOf(f, known)
 		mayBeStatement := importers.StatementName(f) != "" && (d.given.Model == nil || d.given.Model.NeverSplit)
 		switch {
 		case d.lacksOperation(rows[0]) && !d.mapping.Has("skip"):
@@ -90,6 +110,9 @@ func (d *Draft) askForName(recorded string, r importers.SampleRow) {
 		q.about = fmt.Sprintf("an operation on %s, unless you leave it out with skip=%s", d.place(r), name)
 		q.answers = algo.Map(d.given.Model.Ops, func(op models.OpDoc) string { return op.F })
 	}
+	if redact.Recorded(recorded) != recorded {
+		q.about = phrase.JoinNonEmpty(" ", "(write the hidden text in place of the stars)", q.about)
+	}
 	d.ask(q)
 }
 
@@ -108,7 +131,7 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	counts := !hasUnknownShape && (strings.HasPrefix(squeezed, "inc") || strings.HasPrefix(squeezed, "dec"))
 	saysAmount, saysReply := strings.HasSuffix(squeezed, "by"), strings.HasSuffix(squeezed, "get")
 	switch {
-	case counts && !saysReply && len(given) == 0 && !d.wasComplete:
+	case counts && !saysReply && len(given) == 0 && !d.wasComplete && d.assumed == "":
 		d.ask(question{hole: "in." + name + "=" + importers.Hole, about: fmt.Sprintf(
 			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", example(recorded), d.place(rows[0]))})
 	case len(given) == 0:
@@ -128,16 +151,20 @@ func (d *Draft) askAboutMisses() {
 	readsFill := func(column string) bool { return slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads) }
 	hasResult := func(r importers.SampleRow) bool { return d.onlyReads(r) && d.text(r, "out") != "" }
 	areResultsElsewhere := !slices.ContainsFunc(d.sample.Rows, hasResult) && slices.ContainsFunc(d.openColumns, readsFill)
-	for _, r := range d.sample.Rows {
-		f := d.operationOf(r)
-		status := d.statusOf(r)
+	mayBeAnsweredRead := func(r importers.SampleRow) bool {
+		f, status := d.operationOf(r), d.statusOf(r)
 		isAnswered := d.mapping.Meaning(f, status) == "ok" || status == "" && d.hasReturned(r) && d.text(r, "error") == ""
-		if !isAnswered || f != "" && !d.onlyReads(r) {
-			continue
-		}
+		return isAnswered && (f == "" || d.onlyReads(r))
+	}
+	reads := algo.Filter(d.sample.Rows, mayBeAnsweredRead)
+	mayHaveResults := algo.Filter(d.openColumns, func(column string) bool {
+		return slices.ContainsFunc(reads, func(r importers.SampleRow) bool { return r.Text(column) != "" && d.mayHaveResult(r) })
+	})
+	for _, r := range reads {
+		f := d.operationOf(r)
 		ask := func(result, about string) {
 			if d.mapping.Meaning(f, result) != "nil" {
-				d.askWhether("nil", logtext.Escape(result), fmt.Sprintf("%s on %s. If it means that nothing was found",
+				d.askWhether("nil", logtext.Escape(result), fmt.Sprintf("%s on %s. If it means that there is no value",
 					phrase.JoinNonEmpty(" of ", about, example(f)), d.place(r)))
 			}
 		}
@@ -153,8 +180,20 @@ func (d *Draft) askAboutMisses() {
 					ask(r.Text(column), "a cell")
 				}
 			}
+			isEmpty := func(column string) bool { return r.Cell(column) == history.Absent }
+			if i := slices.IndexFunc(mayHaveResults, isEmpty); i >= 0 && d.mayHaveResult(r) {
+				ask("", "an empty cell in the column "+example(mayHaveResults[i]))
+			}
 		}
 	}
+}
+
+// mayHaveResult reports whether an answered row is known to be a response. Where rows have a status, only those with
+// one are.
+func (d *Draft) mayHaveResult(r importers.SampleRow) bool {
+	f := d.operationOf(r)
+	rowsHaveStatus := !slices.Equal(d.mapping.Columns("outcome", f), d.mapping.Columns("error", f))
+	return d.statusOf(r) != "" || d.onlyReads(r) && !rowsHaveStatus
 }
 
 // isWordForNothing reports whether a result may say that a read found nothing. 404 is more likely to be a value.

@@ -83,6 +83,9 @@ func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
 		q.about = "an empty status"
 	}
 	q.about = phrase.JoinNonEmpty(" of ", q.about, example(d.operationOf(rows[0]))) + " on " + d.place(rows[0])
+	if status == "" && d.isOpen("type") && d.openColumns != nil {
+		q.about += " (drop this hole if that row is a call, whose return has a row of its own)"
+	}
 	switch {
 	case d.mapping.Has("type"):
 		q.answers = slices.Concat([]string{"start", "end"}, q.answers)
@@ -100,25 +103,21 @@ func (d *Draft) findOtherStatuses() {
 		return
 	}
 	status, message := d.mapping.Columns("outcome", ""), d.mapping.Columns("error", "")
-	withError := algo.Filter(d.sample.Rows, func(r importers.SampleRow) bool { return d.text(r, "error") != "" })
+	hasError := func(r importers.SampleRow) bool { return importers.IsError(d.text(r, "error")) }
+	withError := algo.Filter(d.sample.Rows, hasError)
 	replace := func(columns []string) {
 		d.parts = slices.DeleteFunc(d.parts, func(part string) bool { return strings.HasPrefix(part, "outcome=") })
 		d.assign("outcome", columns...)
 	}
 	succeeded := func(r importers.SampleRow) bool { return meaningOf(d.statusOf(r)) == "ok" }
-	errorOf := func(r importers.SampleRow) string { return d.text(r, "error") }
-	besideSuccess := distinct(algo.Filter(d.sample.Rows, succeeded), errorOf)
-	// A text that stands beside both a success and another status, as a placeholder does, would hide that status.
-	hidesStatus := slices.ContainsFunc(withError, func(r importers.SampleRow) bool {
-		return d.statusOf(r) != "" && !succeeded(r) && slices.Contains(besideSuccess, errorOf(r))
-	})
-	switch statuses := distinct(withError, d.statusOf); {
-	case hidesStatus && len(besideSuccess) > 1:
-		d.ask(question{hole: "outcome=" + importers.Hole, about: "neither the status nor the error alone shows which calls " +
-			"succeeded. If the status does after all, drop this hole. Otherwise join the two in the file"})
-	case !hidesStatus && slices.ContainsFunc(withError, succeeded):
+	wouldHideStatus := func(r importers.SampleRow) bool { // a placeholder in the first column would outrank it
+		return d.text(r, "error") != "" && !hasError(r) && !succeeded(r)
+	}
+	// The order only saves a command. The reader itself asks about an error in any row that still counts as a success.
+	switch {
+	case slices.ContainsFunc(withError, succeeded) && !slices.ContainsFunc(d.sample.Rows, wouldHideStatus):
 		replace(slices.Concat(message, status))
-	case slices.Contains(statuses, ""):
+	case slices.Contains(distinct(withError, d.statusOf), ""):
 		replace(slices.Concat(status, message))
 	}
 	for _, rows := range d.rowsByOperation() {

@@ -34,7 +34,7 @@ var meanings = []struct{ answer, meaning string }{
 	{"took", "how long it took"},
 	{"type", "whether the row is a call or a return; add its words, as in start=send,end=recv,info=timeout"},
 	{"time", "the time of such a row; if a row is a whole call, answer invoke or return instead"},
-	{"pair", "the id of a request, but only if its response lacks the client or the operation; see pinyon help formats"},
+	{"pair", "the id of a request, but only if its response lacks the client; then write answer.x for a response's column x"},
 	{"txn", "the transaction of an SQL statement"},
 	{"outcome", "the status; add all its words, as in ok=200|204,missing=404,fail=DENIED,info=LOST"},
 	{"error", "the message of an error; if no other column shows the failure, answer outcome instead"},
