@@ -80,3 +80,35 @@ func TestPythonModelProgram(t *testing.T) {
 		t.Errorf("exit status %d:\n%s", code, &out)
 	}
 }
+
+// With timeouts, a quick search in call order comes first. It passes only what the general search passes.
+func TestModelProgramWithTimeoutsGetsAFirstTry(t *testing.T) {
+	if _, err := exec.LookPath("python3"); err != nil {
+		t.Skip("needs Python 3:", err)
+	}
+	const counter = `python3 -c 'import json, sys
+for line in sys.stdin:
+    q = json.loads(line)
+    if q["call"] == "describe":
+        reply = {"name": "counter", "initial": 0, "reads": ["read"], "applies": True}
+    else:
+        reply = {"state": q["state"] + (q.get("in") or 0), "out": q["state"] if q["f"] == "read" else None}
+    print(json.dumps(reply), flush=True)'`
+	const calls = `{"pinyon":"history","version":1}
+{"process":0,"f":"add","in":1,"invoke":0,"return":10,"outcome":"ok"}
+{"process":1,"f":"add","in":2,"invoke":20,"outcome":"info"}
+{"process":0,"f":"read","out":3,"invoke":40,"return":50,"outcome":"ok"}
+{"process":0,"f":"read","out":%d,"invoke":60,"return":70,"outcome":"ok"}
+`
+	for lastRead, want := range map[int]int{3: 0, 1: cli.ExitViolation} {
+		for _, engine := range []string{"auto", "search"} {
+			var out bytes.Buffer
+			code := execute([]string{"check", "-", "-v", "--engine", engine, "--model-command", counter},
+				strings.NewReader(fmt.Sprintf(calls, lastRead)), &out, &out)
+			passesAtOnce := want == 0 && engine == "auto"
+			if code != want || strings.Contains(out.String(), "easy-keys: consistent") != passesAtOnce {
+				t.Errorf("last read %d, engine %s: exit status %d:\n%s", lastRead, engine, code, &out)
+			}
+		}
+	}
+}

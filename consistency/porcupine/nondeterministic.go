@@ -112,7 +112,7 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 			results = p.Step(s, in, out)
 		}
 		if isOptional && len(results) > 1 {
-			results = changesAmong(results, s)
+			results = p.changesAmong(results, s)
 		}
 		next = p.union(next, results)
 	}
@@ -134,9 +134,10 @@ func (m *Model) stepsSets() bool {
 }
 
 // changesAmong returns the results of a step that differ from s, or all of them if none does.
-func changesAmong(results []any, s any) []any {
-	// The model's Equal will not do, since it may ignore what the operations so far determine, such as their number.
-	isSame := func(result any) bool { return reflect.DeepEqual(result, s) }
+func (p *powerSet) changesAmong(results []any, s any) []any {
+	// Neither test will do alone. The model's may ignore what the operations so far determine, such as their number, and
+	// DeepEqual cannot tell two pointers to equal contents apart.
+	isSame := func(result any) bool { return reflect.DeepEqual(result, s) && p.has([]any{s}, result) }
 	if changes := slices.DeleteFunc(slices.Clone(results), isSame); len(changes) > 0 {
 		return changes
 	}

@@ -62,3 +62,15 @@ func TestOnlyTheSameContentIsNoChange(t *testing.T) {
 		}
 	}
 }
+
+// Without an Equal of its own, a model tells two pointers apart whatever they point to.
+func TestAnotherPointerIsAChange(t *testing.T) {
+	first, second := new(1), new(1)
+	register := (&NondeterministicModel{
+		Init: func() []any { return []any{first} },
+		Step: func(s, _, _ any) []any { return []any{s, second, nil} },
+	}).ToModel()
+	if _, next := register.StepContext(optionalStep{t.Context()}, register.Init(), nil, nil); len(next.([]any)) != 2 {
+		t.Errorf("the next states are %v", next)
+	}
+}
