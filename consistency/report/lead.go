@@ -27,8 +27,8 @@ func (in *Input) leadingViolation(parts []*spec.Part) int {
 	return i
 }
 
-// clearestViolation returns the index of the first violation whose anomaly has a name, such as "stale read". Failing
-// that, it returns the first that does not merely blame the hints, or else the first of all.
+// clearestViolation returns the index of the first violation whose anomaly has a name, such as "stale read". It tries
+// only a few. Failing that, it returns the first that does not merely blame the hints, or else the first of all.
 func (in *Input) clearestViolation(parts []*spec.Part) int {
 	unnamed := -1
 	unnamedCount := 0

@@ -94,7 +94,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	for i, p := range b.shown {
 		t := b.article(p, &d.Scenes[i])
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
-			t.Title = "The check tested too little" // for --require, or for a warning that withholds the pass
+			t.Title = "A condition for a pass was not met" // one of --require, or the absence of some warning
 			t.Lead = doc.Summary
 		}
 		doc.Articles = append(doc.Articles, b.applyRunVerdict(t, doc))

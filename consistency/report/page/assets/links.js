@@ -29,16 +29,18 @@ function isQuotationOf(quotation, text) {
  * @param {CoreOp[]} core
  */
 function quotedOp(quotation, qualifiers, core) {
-  const [key, process] = [/ on (?:"([^"]*)"|([^\s,]+))/, / by (?:"([^"]*)"|([^\s,]+))/].map(form => {
-    const [, quoted, plain] = form.exec(qualifiers) ?? [];
-    return quoted ?? plain?.replace(/\.$/, "");
-  });
+  /** Whether the qualifiers have this name after a preposition, as it is or in quotes.
+   * @param {string} preposition @param {string} name */
+  const names = (preposition, name) => {
+    const [, written = ""] = new RegExp(` ${preposition} ("[^"]*"|\\S+)`).exec(qualifiers) ?? [];
+    return [written, written.replace(/[.,;:]$/, "")].some(text => [name, `"${name}"`].some(n => isQuotationOf(text, n)));
+  };
   const fits = (/** @type {number} */ i) => i >= 0 && isQuotationOf(quotation, data.ops[i].text);
   // A core has texts of its own. For example, a call that was still running has no result there.
   let ops = core.filter(o => o.at >= 0 && (fits(o.at) || isQuotationOf(quotation, o.text))).map(o => o.at);
   if (!ops.length && data.ops.length === data.total) ops = [...data.ops.keys()].filter(fits);
-  if (key) ops = ops.filter(i => !data.ops[i].key || isQuotationOf(key, data.ops[i].key));
-  if (ops.length > 1 && process) ops = ops.filter(i => processName(data.ops[i].process) === process);
+  if (qualifiers.includes(" on ")) ops = ops.filter(i => !data.ops[i].key || names("on", data.ops[i].key));
+  if (ops.length > 1 && qualifiers.includes(" by ")) ops = ops.filter(i => names("by", processName(data.ops[i].process)));
   return ops.length === 1 ? ops[0] : undefined;
 }
 

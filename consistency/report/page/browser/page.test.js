@@ -579,6 +579,16 @@ test("a link leads to the operation on the key that the text names", async () =>
   await load(sharedTab, check("spaces", [1, lines]).file);
   await sharedTab.locator("article :has-text('The first one is') > button.link").first().click();
   assert.match(await text(sharedTab, "#pane"), /user 2/);
+
+  // Where keys are checked together, sentences name an operation by its key, and cite no line.
+  const [a, b] = ["user 1", "a,b"];
+  const crossed = [header("kv"), op(0, "put", 0, 1, { key: a, in: 1 }), op(0, "get", 2, 3, { key: b, out: null }),
+    op(1, "put", 0, 1, { key: b, in: 1 }), op(1, "get", 2, 3, { key: a, out: null })];
+  await load(sharedTab, check("crossed", [1, crossed, "--level", "sequential"]).file);
+  const sentences = await sharedTab.locator("article :is(p, li)").evaluateAll(all => all.map(e => e.innerHTML).join());
+  assert.match(sentences, /"put 1"<\/button> on "user 1"/);
+  assert.match(sentences, /"put 1"<\/button> on "?a,b/);
+  assert.doesNotMatch(sentences, /"put 1" on/);
 });
 
 test("the clearest violation leads, on the terminal too, and no page begins with But", async () => {
@@ -616,7 +626,7 @@ test("a vacuous page says what to do, and --level all has its table", async t =>
     assert.match(await text(page, ".lead + .advice"), advice);
   }
   await load(page, check("reads", [3, [header("kv"), { ...get, out: null }]]).file);
-  assert.equal(await text(page, "h1"), "The check tested too little");
+  assert.equal(await text(page, "h1"), "A condition for a pass was not met");
   assert.match(await text(page, ".lead"), /do as the warning says.* nothing-changed/);
   assert.match(await text(page, ".notice"), /^Warning: .*Check that the history has the writes.*\[nothing-changed\]$/);
 
