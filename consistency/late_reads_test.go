@@ -31,8 +31,8 @@ import (
 )
 
 var (
-	lateShort = flag.Int("late.short", effort.Cases(12_000, 200_000), "short histories with late reads")
-	lateLong  = flag.Int("late.long", effort.Cases(210, 2100), "long histories with late reads")
+	lateShort = flag.Int("late.short", effort.Cases(3000, 200_000), "short histories with late reads")
+	lateLong  = flag.Int("late.long", effort.Cases(70, 2100), "long histories with late reads")
 )
 
 // onlyJIT is an ablation under which a history goes to the JIT search, either whole or key by key.

@@ -27,7 +27,7 @@ import (
 )
 
 var (
-	localityN      = flag.Int("locality.n", effort.Cases(750, 3000), "histories for each order of the test of which levels are local, decided by the twin")
+	localityN      = flag.Int("locality.n", effort.Cases(400, 3000), "histories for each order of the test of which levels are local, decided by the twin")
 	localityEngine = flag.Int("locality.engine", effort.Cases(75, 300), "how many of them the engine decides too")
 	localityWrite  = flag.Int("locality.write", 0, "search as many histories for each level that is not local and write testdata/litmus/locality")
 )

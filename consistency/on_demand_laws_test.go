@@ -23,8 +23,8 @@ import (
 )
 
 var (
-	servicesShort = flag.Int("services.short", effort.Cases(6000, 300_000), "short histories of services")
-	servicesLong  = flag.Int("services.long", effort.Cases(60, 3000), "long histories of services")
+	servicesShort = flag.Int("services.short", effort.Cases(2500, 300_000), "short histories of services")
+	servicesLong  = flag.Int("services.long", effort.Cases(30, 3000), "long histories of services")
 	servicesSeed  = flag.Uint64("services.seed", 0, "the seed of the first history of a service")
 )
 

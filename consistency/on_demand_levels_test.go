@@ -28,7 +28,7 @@ import (
 	"pinyon/oracles"
 )
 
-var conflictCases = flag.Int("conflicts.n", effort.Cases(2000, 40_000), "histories for the levels of keys on demand")
+var conflictCases = flag.Int("conflicts.n", effort.Cases(800, 40_000), "histories for the levels of keys on demand")
 
 // registerCall is a call of the model kv, with its key in the input.
 type registerCall struct {

@@ -72,7 +72,7 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 	effort.Slow(t)
 	entry, _ := models.Lookup("kv")
 	seen := map[string]int{}
-	for seed := range uint64(effort.Cases(1000, 10_000)) {
+	for seed := range uint64(effort.Cases(400, 10_000)) {
 		h := randomRefusals(rand.New(rand.NewPCG(seed, 1)))
 		s, err := entry.Bind(history.Pack(h), models.Options{})
 		if err != nil {

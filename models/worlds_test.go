@@ -21,7 +21,7 @@ import (
 // models. They know concrete states only, and try every initial state, every order
 // and, for leases, every instant.
 
-var worldRuns = flag.Int("worlds.n", 1000, "random histories per object in TestWorlds")
+var worldRuns = flag.Int("worlds.n", effort.Cases(300, 1000), "random histories per object in TestWorlds")
 
 // worldOp is an operation on a concrete state W.
 type worldOp[W comparable] struct {

@@ -18,7 +18,7 @@ import (
 	"pinyon/models"
 )
 
-var verdictRuns = flag.Int("oracles.verdicts", effort.Cases(125, 500), "random histories for each oracle and level, checked against the twin")
+var verdictRuns = flag.Int("oracles.verdicts", effort.Cases(50, 500), "random histories for each oracle and level, checked against the twin")
 
 // levelsOf are the levels that an oracle is checked with.
 func levelsOf(name string) []string {

@@ -40,7 +40,7 @@ func TestOracleFunctionWithRareExceptionsEqualsAllPairs(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	levels := []string{"linearizable", "sequential", "max-staleness:30ns", "monotonic-reads", "regular"}
 	counts := map[pinyon.Kind]int{}
-	cases := effort.Cases(30, 600)
+	cases := effort.Cases(15, 600)
 	for i := range cases {
 		n := 700 + r.IntN(300) // too many pairs for the sample of a function that is stated to be transitive
 		keys := 1 + r.IntN(2)
@@ -79,7 +79,7 @@ func TestOracleFunctionWithRareExceptionsEqualsAllPairs(t *testing.T) {
 }
 
 func TestFunctionWithTooManyPairsMustBeStatedTransitive(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	path := writeTemp(t, "h.jsonl", numberedPairs(45_000, 1, inOrder))
 	for _, isStated := range []bool{false, true} {
 		byOracle := withSeqOracle(false, hasLowerSeq)
@@ -126,7 +126,7 @@ func TestFunctionWithTooManyPairsMustBeStatedTransitive(t *testing.T) {
 
 // Hints are no part of a proof's digest, so the verifier must test them all.
 func TestVerifierTestsEveryHintOfALongHistory(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	const n = 3200
 	swapped := map[int]int{1600: 1608, 1608: 1600}
 	withSwap := func(i int) int {

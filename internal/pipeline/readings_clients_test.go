@@ -266,7 +266,7 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			faultsFound := 0
 			// Not every lie shows, so go on until one has.
-			for seed := 0; seed < effort.Cases(24, 120) || faultsFound == 0 && seed < 200; seed++ {
+			for seed := 0; seed < effort.Cases(6, 120) || faultsFound == 0 && seed < 200; seed++ {
 				random := rand.New(rand.NewPCG(uint64(n), uint64(seed)))
 				store := c.store()
 				lieAt := -1

@@ -100,7 +100,7 @@ var shapes = []struct {
 
 // TestMemoryOfStrangeFiles: nor do files of other shapes hold more.
 func TestMemoryOfStrangeFiles(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	if rerunWithExactHeap(t) {
 		return
 	}

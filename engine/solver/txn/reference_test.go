@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	small     = flag.Int("isolation.n", effort.Cases(3000, 30_000), "random histories of up to 4 transactions")
+	small     = flag.Int("isolation.n", effort.Cases(1500, 30_000), "random histories of up to 4 transactions")
 	large     = flag.Int("isolation.large", effort.Cases(400, 2000), "random histories of up to 5 and 6")
 	long      = flag.Int("isolation.long", 600, "transactions of a long history")
 	explained = flag.Int("isolation.explained", effort.Cases(300, 1000), "random histories whose evidence is checked")

@@ -44,7 +44,7 @@ type failure struct {
 func TestCombinations(t *testing.T) {
 	effort.Slow(t)
 	t.Chdir(t.TempDir())
-	checks := effort.Cases(7000, 100_000)
+	checks := effort.Cases(2500, 100_000)
 	if *checkCount > 0 {
 		checks = *checkCount
 	}

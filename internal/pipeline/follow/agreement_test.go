@@ -21,7 +21,7 @@ import (
 	"pinyon/internal/testkit/effort"
 )
 
-var changingHistories = flag.Int("follow.changing", effort.Cases(300, 2000),
+var changingHistories = flag.Int("follow.changing", effort.Cases(120, 2000),
 	"histories of many windows that change character midway")
 
 // windowSizes are all that decides how much of its input a stream sees at once.

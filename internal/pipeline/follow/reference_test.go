@@ -21,7 +21,7 @@ import (
 )
 
 var (
-	histories = flag.Int("follow.n", effort.Cases(900, 6000), "random histories, of all shapes together")
+	histories = flag.Int("follow.n", effort.Cases(450, 6000), "random histories, of all shapes together")
 	firstSeed = flag.Uint64("follow.seed", 0, "the seed of the first history of each shape")
 	length    = flag.Int("follow.ops", 12, "operations in a random history")
 )

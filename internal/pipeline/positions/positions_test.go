@@ -138,7 +138,7 @@ func shortHistory(r *rand.Rand, s store) []operation {
 func TestAgainstReference(t *testing.T) {
 	effort.Slow(t)
 	dir := t.TempDir()
-	cases := max(*caseCount, effort.Cases(1500, 30_000))
+	cases := max(*caseCount, effort.Cases(800, 30_000))
 	counts := map[spec.Kind]int{}
 	failures := 0
 	for seed := 0; seed < cases && failures < 5; seed++ {

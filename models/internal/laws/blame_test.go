@@ -97,7 +97,7 @@ func (h replicatedHistory) pauseBeforeFirstStaleRead() {
 }
 
 func TestBlamedReadsAreForbidden(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	kinds := replicatedTypes(t)
 	blamed := map[string]int{}
 	for _, level := range levelsForBlame(t) {

@@ -265,7 +265,7 @@ func missedBy(all []op, x op) int {
 }
 
 func TestExtentOfStaleReadsIsTrue(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	x := &trial{T: t, store: &simulated.Store{Model: "kv"}}
 	tested := map[*claim]int{}
 	for x.seed = range uint64(600) {

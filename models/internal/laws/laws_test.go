@@ -165,7 +165,7 @@ func TestPlantedFaultIsFound(t *testing.T) {
 }
 
 func TestBystandersChangeNothing(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	eachStore(t, func(x *trial) {
 		h, level := x.mixed(), x.level()
 		if x.seed%8 == 1 {

@@ -148,7 +148,7 @@ func (x *trial) passingAndFailing() []*simulated.History {
 }
 
 func TestNoChangeIsSilent(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {
 			t.Parallel()

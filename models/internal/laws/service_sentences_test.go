@@ -24,7 +24,7 @@ const (
 )
 
 func TestExplanationsOfServicesAreTrue(t *testing.T) {
-	effort.Slow(t)
+	effort.Long(t)
 	t.Run("keys on demand", func(t *testing.T) {
 		told := confirmServiceSentences(t, func(h *blobHistory) (*pinyon.Result, error) {
 			return pinyon.Check(t.Context(), &h.Of, h.modelOnDemand(), pinyon.Options{})

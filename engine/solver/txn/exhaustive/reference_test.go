@@ -23,7 +23,7 @@ import (
 	"pinyon/internal/testkit/isolation"
 )
 
-var histories = flag.Int("small.n", effort.Cases(120, 1000), "random histories of each kind")
+var histories = flag.Int("small.n", effort.Cases(60, 1000), "random histories of each kind")
 
 var modelOf = [...]string{
 	isolation.Register: "rw-register", isolation.List: "list-append",
