@@ -97,6 +97,9 @@ func afterSpace(text string, at int) string {
 	return strings.TrimLeft(text[min(at, len(text)):], " \t\r\n,")
 }
 
+// isEventOfS2 reports whether a field is the event of a record of S2, which is an object.
+func isEventOfS2(e entry) bool { return e.key == "event" && e.value.Kind() != history.KindString }
+
 // detectObject tells apart what opens with '{': EDN by its colon, JSON by the
 // fields of its first object.
 func detectObject(src *source, text string) (name, why string, err error) {
@@ -114,8 +117,8 @@ func detectObject(src *source, text string) (name, why string, err error) {
 	has := map[string]bool{}
 	for _, e := range es {
 		has[e.key] = true
-		if e.key == "event" && e.value.Kind() == history.KindString {
-			has["note"] = true // one of Pinyon's event lines; S2's events are objects
+		if e.key == "event" && (e.value == history.String("invoke") || e.value == history.String("complete")) {
+			has["note"] = true // one of Pinyon's event lines
 		}
 	}
 	var fit []guess
@@ -126,7 +129,7 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		{has["pinyon"] || has["process"] && has["invoke"] || has["note"], guess{"native", "JSON Lines with Pinyon's fields"}},
 		{has["kind"] && has["invoke_ns"], guess{"splitbrain", `JSON lines with "kind" and "invoke_ns"`}},
 		{has["action"] && slices.ContainsFunc(es, isChaosField), guess{"chaos", `JSON lines with "action"`}},
-		{has["event"] && has["client_id"], guess{"s2", `JSON lines with "event" and "client_id"`}},
+		{slices.ContainsFunc(es, isEventOfS2) && has["client_id"], guess{"s2", `JSON lines with "event" and "client_id"`}},
 		{has["Input"] && porcupineShape(text), guess{"table", porcupineWhy}},
 		{(has["ClientId"] || has["ClientID"]) && has["Input"] && !porcupineShape(text), guess{"etcd-report", `JSON objects with "ClientId" and "Input"`}},
 		{isJepsenEvent(es), guess{"elle-json", `JSON lines with "type"`}},

@@ -153,7 +153,7 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 	if err != nil {
 		return nil, err
 	}
-	err = cmp.Or(r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals())
+	err = cmp.Or(r.checkRenamed(), r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals())
 	if err != nil {
 		return nil, err
 	}

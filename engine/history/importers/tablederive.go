@@ -85,6 +85,22 @@ func (m *Mapping) completeDerived() {
 		slices.Contains(slices.Collect(maps.Values(m.ops)), "exists")
 }
 
+// checkRenamed refuses an assignment such as out.get= that no row has used, if op.select=get gives that name to another
+// operation. Its column would go unread, and the model's complaint about that would not show why.
+func (r *tableReader) checkRenamed() error {
+	for _, own := range algo.SortedKeys(r.m.byOperation) {
+		role, operation, _ := strings.Cut(own, ".")
+		for _, recorded := range algo.SortedKeys(r.m.ops) {
+			if !r.m.byOperation[own] && recorded != operation && opName(r.m.ops[recorded]) == operation &&
+				r.m.ownNames[recorded][role] == "" {
+				return r.src.errorOn(1, "no row has the operation of %s; name it as the file does, with %s.%s=",
+					r.m.assignment(own), role, logtext.Escape(recorded))
+			}
+		}
+	}
+	return nil
+}
+
 // columnsFor returns the columns that a name has for one operation.
 func (m *Mapping) columnsFor(name, operation string) []column {
 	if own := m.columns[m.ownNames[operation][name]]; own != nil || slices.Contains(m.onlyByOperation, name) {

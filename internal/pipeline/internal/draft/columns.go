@@ -240,7 +240,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 			about += fmt.Sprintf(" (if it is the status, list each word under ok=, fail= or info=; "+
 				"use info=%s if such a call may have had an effect)", logtext.Escape(texts[mayFail]))
 		case mayBeTime && unit != "":
-			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%s)", unit)
+			about += fmt.Sprintf(" (a time needs its unit too, as in unit.took=%[1]s or unit.return=%[1]s)", unit)
 		case mayBeTime && isFraction(rows[0].Text(column)):
 			about += " (a time needs its unit too, as in unit=s or unit=ms)"
 		case rows[0].Cell(column).Kind() == history.KindArray:

@@ -88,7 +88,7 @@ func (d *Draft) askAboutOperations() {
 		switch {
 		case d.lacksOperation(rows[0]) && !d.mapping.Has("skip"):
 			d.askWhether("skip", "", "rows without an operation, as on "+d.place(rows[0])+
-				". If they are no responses, but only messages, which also takes --allow lines-skipped")
+				". Leaving them out also takes --allow lines-skipped. If they are only messages, and no responses")
 		case f == "":
 		case at < 0 && known != nil && !mayBeStatement:
 			d.askForName(recorded, rows[0])

@@ -25,7 +25,7 @@ var meanings = []struct{ answer, meaning string }{
 	{"key", "the object, or a further part of its name"},
 	{"in", "what the call was given; for all the fields of an object, name that object once"},
 	{"out", "what it returned; if one column has both, answer twice, as in in=data,out=data"},
-	{"in.", "what the operation x was given; join columns as in in.cas=old+new"},
+	{"in.", "what the operation x was given, with x as the file spells it; join columns as in in.cas=old+new"},
 	{"out.", "what the operation x returned"},
 	{"found", "false if a read found nothing"},
 	{"if", "the value that a compare-and-set expects"},
