@@ -51,7 +51,7 @@ func stale(rng *rand.Rand) (ops []registerOp) {
 // TestFirstBadReturnIsTheFirst: the history cut at the return that is named is
 // impossible, and the one cut at the return before it is not.
 func TestFirstBadReturnIsTheFirst(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	level, err := consistency.LookupLevel("linearizable")
 	if err != nil {
 		t.Fatal(err)

@@ -36,11 +36,16 @@ func (d *document) withStarts(v *history.View, r *order.Rules) *document {
 	default:
 		return &with
 	}
+	const advice = "if it is not the timestamp of a snapshot, rename it"
+	isReadWithStart := func(op int32) bool { return v.Read != nil && v.Read[op] && v.Hints[startHint].Has(op) }
+	if !slices.ContainsFunc(v.Positions(), isReadWithStart) {
+		r.Omit("%s is not used, since %s; %s", startHint, obstacle, advice)
+		return d
+	}
 	// Beside a start timestamp, the commit timestamp of a read-only transaction may be anything, such as 0.
 	with.orderBy.read = nil
 	with.hasStarts = false
-	r.Omit("%s is not used, and read-only transactions are not ordered, since %s; if it is not the timestamp of a "+
-		"snapshot, rename it", startHint, obstacle)
+	r.Omit("%s is not used, and read-only transactions are not ordered, since %s; %s", startHint, obstacle, advice)
 	return &with
 }
 

@@ -80,7 +80,6 @@ var wordsByClass = map[Word][]string{
 	WordNull: {
 		"null", "nil", "none", "undefined", "nan", "n/a",
 		"(nil)", "(null)", "<nil>", "<null>", `\n`, "#n/a", // redis-cli, C, Go, SQL clients, spreadsheets
-		"-", // access logs
 	},
 	WordEmpty: {
 		"empty", "(empty)", "emptyset", "(emptyset)", "(emptyarray)", "(emptylistorset)", // MySQL, redis-cli

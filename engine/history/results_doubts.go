@@ -7,6 +7,8 @@ package history
 import (
 	"slices"
 	"strings"
+
+	"pinyon/internal/opname"
 )
 
 var (
@@ -20,6 +22,20 @@ var (
 
 // IsOK reports whether v is an acknowledgement that nobody would use as an id or a tag.
 func IsOK(v Value) bool { return slices.Contains(okWords, v) }
+
+// IsFiller reports whether a text may stand in a cell that has no value. Unlike a word for null, a dash is never taken
+// for one unless the user says so.
+func IsFiller(text string) bool { return text == "-" || WordOfText(text) == WordNull }
+
+// SaysNoError reports whether v is what a client records in place of an error if there was none.
+func SaysNoError(v Value) bool {
+	switch WordOf(v) {
+	case WordBlank, WordNo, WordNull, WordSuccess:
+		return true
+	}
+	text, _ := v.Str()
+	return strings.HasSuffix(opname.Squeeze(text), "noerror") || v.Literal() == "[]" || v.Literal() == "{}"
+}
 
 // IsEmptyName reports whether v says that a queue or stack was empty. The other words of the class WordEmpty do not,
 // since they may be elements.

@@ -62,7 +62,7 @@ func TestMappingsGiveTheRightVerdict(t *testing.T) {
 
 // A draft with a hole does not run, and one without never gives the wrong verdict.
 func TestUneditedDraftsGiveNoWrongVerdict(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	drafted := regexp.MustCompile(`\n  pinyon check .* --map ('[^']*'|\S+)\n`)
 	right := 0
 	eachTable(t, func(t *testing.T, path string, o pipeline.Options, want spec.Kind) {

@@ -277,3 +277,14 @@ func TestStartTimestamps(t *testing.T) {
 		}
 	}
 }
+
+func TestUnusedStartsOfWritersLeaveTheReadersOrdered(t *testing.T) {
+	path := savedAs(t, "h.jsonl", `{"pinyon":"history","version":1,"model":"rw-register"}
+{"process":0,"f":"txn","in":[["w","a",1]],"out":[["w","a",1]],"invoke":0,"return":50,"outcome":"ok","hints":{"start_ts":10,"commit_ts":100}}
+{"process":1,"f":"txn","in":[["r","a",null]],"out":[["r","a",1]],"invoke":0,"return":60,"outcome":"ok","hints":{"commit_ts":50}}
+`)
+	options := pinyon.Options{Level: "snapshot-isolation", Oracles: []string{"commit-order:reads=at-most"}}
+	if r, err := checkFileAllowing(t.Context(), path, options); err != nil || r.Kind != spec.Violation {
+		t.Errorf("got %v, %v", r, err)
+	}
+}

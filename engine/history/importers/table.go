@@ -321,11 +321,12 @@ func (r *tableReader) checkSeen() error {
 		// that it found none.
 		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
 		if !hasEnough && !mayBeNowhere {
+			advice := likely(missing[0], r.src.firstNames(), "the first row has ")
 			if r.m.columns["pair"] != nil && !strings.HasPrefix(missing[0], answerPrefix+".") {
-				return r.src.errorOn(1, "no request has %q (mapping %s); for a column of the response, write %s.%s",
-					missing[0], r.m.assignment(name), answerPrefix, missing[0])
+				text = strings.Replace(text, "no row", "no request", 1)
+				advice = fmt.Sprintf(", and a response's column is written %s.%s%s", answerPrefix, missing[0], advice)
 			}
-			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
+			return r.src.errorOn(1, "%s%s", text, advice)
 		}
 		r.rep.add(unmatchedHarmless, "%s", text)
 	}
@@ -591,9 +592,6 @@ func (r *tableReader) operation(row *tableRow) error {
 		}
 		r.warnOfErrorWithoutOutcome(row.line)
 	}
-	if u.hasOutcome && u.outcome == evOK && !u.saysNo() {
-		r.doubtErrorBesideSuccess(u, op.Error, row.line)
-	}
 	r.x.add(process, op, row.line)
 	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = u.outcome == evFail && history.IsConditional(f) && op.Error == ""
 	if r.txns != nil {
@@ -607,6 +605,12 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 	if u.doubt != nil {
 		out, _ := r.get(row, "out") // an error is reported when the output is read
 		u.doubt(out)
+	}
+	switch {
+	case u.hasOutcome && u.outcome == evOK && !u.saysNo():
+		r.doubtErrorBesideSuccess(row, u)
+	case !u.hasOutcome && u.outcome == evInfo:
+		r.doubtResultOfPending(row, u)
 	}
 }
 

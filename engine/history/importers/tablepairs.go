@@ -26,6 +26,9 @@ func (m *Mapping) splitTimeOfPairs() {
 	if time == nil || m.columns["invoke"] != nil || m.columns["return"] != nil || m.columns["took"] != nil {
 		return
 	}
+	if _, isOfResponse := time[0].ofAnswer(); isOfResponse {
+		return
+	}
 	m.columns["invoke"] = time
 	m.columns["return"] = algo.Map(time, func(c column) column {
 		return column{text: answerPrefix + "." + c.text, parts: slices.Concat([]string{answerPrefix}, c.parts)}

@@ -179,21 +179,29 @@ func (r *tableReader) unmappedStatus(row *tableRow) error {
 		orNone(c.text))
 }
 
-// IsError reports whether the text in a column of errors tells of one. Logs fill that column with -, none or 0 otherwise.
-func IsError(text string) bool {
-	switch history.WordOfText(text) {
-	case history.WordBlank, history.WordNull, history.WordSuccess:
-		return false
-	}
-	return text != "0" && !strings.EqualFold(text, "false")
+// IsError reports whether a cell in a column of errors tells of one. Logs fill that column with -, none or 0 otherwise.
+func IsError(v history.Value) bool {
+	return !history.SaysNoError(v) && v != history.String("-") && v != history.Int(0)
 }
 
 // doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error message which the
 // mapping does not explain. A status is often set before the reply has arrived.
-func (r *tableReader) doubtErrorBesideSuccess(u *rule, message string, line int32) {
-	if IsError(message) && message != u.kind.status && r.m.word(message, "ok") == "" {
-		r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; if it may "+
-			"not have taken effect, put %s+ before the columns of outcome=, and add the error to info=. Otherwise add it "+
-			"to ok=", line, r.m.joined("error"))
+func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
+	for _, errors := range r.m.columns["error"] {
+		message, _ := r.combine(row, "error", []column{errors}) // a bad cell is reported when the message is read
+		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
+			r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; if it may "+
+				"not have taken effect, put %s+ before the columns of outcome=, and add the error to info=. Otherwise drop "+
+				"that column from error=", row.line, errors.text)
+		}
+	}
+}
+
+// doubtResultOfPending warns of a row that is pending only because it has no return time, although it has a result.
+func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
+	out, _ := r.get(row, "out") // a pending row may have anything there
+	if out = u.ownCell(out); !saysNothing(out) && !history.MayReportFailure(out.text) {
+		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
+			"its result %s is not checked; log that time, or map a status with info=", row.line, orNone(out.v.Text()))
 	}
 }

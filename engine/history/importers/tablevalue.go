@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -104,15 +105,22 @@ func (r *tableReader) valueOfResult(u *rule, c cell) history.Value {
 // beside an error.
 func saysNothing(c cell) bool {
 	word := history.WordOf(c.v)
-	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v)
+	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v) ||
+		c.v == history.String("-")
 }
 
 // onlySaysMissing reports whether a result says no more than that nothing was found, as {"error":"not found"} does.
 func onlySaysMissing(v history.Value) bool {
-	if members, isObject := v.Members(); isObject {
-		return algo.All(members, func(m history.Member) bool { return onlySaysMissing(m.Value) })
+	members, isObject := v.Members()
+	if !isObject {
+		return saysNothing(cell{v: v}) || isRefusal(v)
 	}
-	return saysNothing(cell{v: v}) || isRefusal(v)
+	// An object of zeros may be a stored value, so some member must say that it is a miss.
+	namesMiss := func(m history.Member) bool {
+		return m.Value.Kind() == history.KindObject || history.WordOf(m.Value) == history.WordNotFound
+	}
+	return slices.ContainsFunc(members, namesMiss) &&
+		algo.All(members, func(m history.Member) bool { return onlySaysMissing(m.Value) })
 }
 
 // doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same.
@@ -163,7 +171,7 @@ func (m *Mapping) goStructs() bool {
 
 // looksNull reports whether a text is a name that some program has for null.
 func looksNull(c cell) bool {
-	return c.v.Kind() == history.KindString && history.WordOfText(c.text) == history.WordNull
+	return c.v.Kind() == history.KindString && history.IsFiller(c.text)
 }
 
 // looksLikeMessage reports whether a text is what SQL clients print in place of a value: an error, or that there

@@ -18,7 +18,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
-	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -76,23 +75,13 @@ func isRefusal(out history.Value) bool {
 	}
 	if _, isObject := out.Members(); isObject {
 		status := decode.FieldOf(out, "status", "result")
-		return !saysNoError(decode.FieldOf(out, "error", "err")) || isRefusal(status) || decode.IsErrorStatus(status) ||
+		return !history.SaysNoError(decode.FieldOf(out, "error", "err")) || isRefusal(status) || decode.IsErrorStatus(status) ||
 			decode.FieldOf(out, "ok", "success", "succeeded", "committed") == history.False
 	}
 	word := history.WordOf(out)
 	text, _ := out.Str()
 	return decode.Declines(out) || word == history.WordError || word == history.WordTimeout ||
-		!saysNoError(out) && refusalPattern().MatchString(text)
-}
-
-// saysNoError reports whether v is what a client records in place of an error if there was none.
-func saysNoError(v history.Value) bool {
-	switch history.WordOf(v) {
-	case history.WordBlank, history.WordNo, history.WordNull, history.WordSuccess:
-		return true
-	}
-	text, _ := v.Str()
-	return strings.HasSuffix(opname.Squeeze(text), "noerror") || v.Literal() == "[]" || v.Literal() == "{}"
+		!history.SaysNoError(out) && refusalPattern().MatchString(text)
 }
 
 // groupShape is the input of a subscribe. Its normal form is the name of the group, if it has one.

@@ -176,7 +176,7 @@ func (d *Draft) askAboutMisses() {
 			ask("", "an empty result")
 		case len(out) == 0 || areResultsElsewhere:
 			for _, column := range d.openColumns {
-				if r.Cell(column) != history.Null && history.WordOfText(r.Text(column)) == history.WordNull {
+				if r.Cell(column) != history.Null && history.IsFiller(r.Text(column)) {
 					ask(r.Text(column), "a cell")
 				}
 			}
@@ -198,8 +198,7 @@ func (d *Draft) mayHaveResult(r importers.SampleRow) bool {
 
 // isWordForNothing reports whether a result may say that a read found nothing. 404 is more likely to be a value.
 func isWordForNothing(result string) bool {
-	word := history.WordOfText(result)
-	return word == history.WordNull || word == history.WordNotFound && result != "404"
+	return history.IsFiller(result) || history.WordOfText(result) == history.WordNotFound && result != "404"
 }
 
 // onlyReads reports whether the name of a row's operation says that it returns what it has found.

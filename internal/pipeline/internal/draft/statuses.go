@@ -103,7 +103,9 @@ func (d *Draft) findOtherStatuses() {
 		return
 	}
 	status, message := d.mapping.Columns("outcome", ""), d.mapping.Columns("error", "")
-	hasError := func(r importers.SampleRow) bool { return importers.IsError(d.text(r, "error")) }
+	hasError := func(r importers.SampleRow) bool {
+		return slices.ContainsFunc(algo.Map(message, r.Cell), importers.IsError)
+	}
 	withError := algo.Filter(d.sample.Rows, hasError)
 	replace := func(columns []string) {
 		d.parts = slices.DeleteFunc(d.parts, func(part string) bool { return strings.HasPrefix(part, "outcome=") })
