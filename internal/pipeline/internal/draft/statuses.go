@@ -83,6 +83,10 @@ func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
 		q.about = "an empty status"
 	}
 	q.about = phrase.JoinNonEmpty(" of ", q.about, example(d.operationOf(rows[0]))) + " on " + d.place(rows[0])
+	// The answer holds for all operations, and one that suits a read may be wrong for a write.
+	if i := slices.IndexFunc(rows, func(r importers.SampleRow) bool { return !d.onlyReads(r) }); i > 0 {
+		q.about += ", and of " + cmp.Or(example(d.operationOf(rows[i])), "another row") + " on " + d.place(rows[i])
+	}
 	if status == "" && d.isOpen("type") && d.openColumns != nil {
 		q.about += " (drop this hole if that row is a call, whose return has a row of its own)"
 	}
