@@ -57,7 +57,7 @@ func TestMemoAgreesWithChecks(t *testing.T) {
 		model := newRegisteredModel(name, history.Absent)
 		for range 100 {
 			log, ops := randomRound(r, lanes)
-			want, err := model.check(log.history(ops), pipeline.Options{})
+			want, err := model.check(log.history(ops), pipeline.Options{IsPart: true}) // as the stress tester does
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -197,8 +197,8 @@ func (d *Draft) AddsNothing() bool {
 	return d.questions == nil && isSame("outcome") && slices.Equal(d.mapping.NamedColumns(""), stated.NamedColumns(""))
 }
 
-// HasOperation reports whether the draft has, or assumes, a column for the name of the operation.
-func (d *Draft) HasOperation() bool { return d.mapping.HasOperation() }
+// HasOperation reports whether the draft has a column for the name of the operation.
+func (d *Draft) HasOperation() bool { return d.mapping.HasOperation() && d.assumed == "" }
 
 // Has reports whether some row fills a column.
 func (d *Draft) Has(column string) bool { return slices.Contains(d.sample.Columns, column) }
