@@ -199,9 +199,14 @@ func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
 
 // doubtResultOfPending warns of a row that is pending only because it has no return time, although it has a result.
 func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
-	out, _ := r.get(row, "out") // a pending row may have anything there
-	if out = u.ownCell(out); !saysNothing(out) && !history.MayReportFailure(out.text) {
+	in, _ := r.get(row, "in") // a bad cell is reported when the call is read
+	out, _ := r.get(row, "out")
+	out = u.ownCell(out)
+	word := history.WordOf(out.v)
+	saysNoAnswer := saysNothing(out) || word == history.WordError || word == history.WordTimeout
+	repeatsInput := out.v == in.v && !u.skipsInput
+	if !saysNoAnswer && !repeatsInput {
 		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
-			"its result %s is not checked; log that time, or map a status with info=", row.line, orNone(out.v.Text()))
+			"its result is not checked; log that time, or add the text to nil= if it only says that there was no answer", row.line)
 	}
 }

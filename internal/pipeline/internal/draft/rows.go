@@ -54,15 +54,19 @@ func (d *Draft) operations() []models.OpDoc {
 // assumeOperationColumn is for a table in which no name says which column has the operation. If only one open column has
 // the name of a known operation, the questions that would follow from that answer are asked now. The column stays a hole.
 func (d *Draft) assumeOperationColumn() {
-	known := d.operations()
-	candidates := algo.Filter(d.openColumns, func(column string) bool {
-		texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return strings.ToLower(r.Text(column)) })
-		return len(texts) <= maxAlike && slices.ContainsFunc(texts, func(text string) bool { return indexOf(text, known) >= 0 })
-	})
-	if d.isOpen("f") && len(candidates) == 1 {
+	if candidates := d.columnsWithOperations(); d.isOpen("f") && len(candidates) == 1 {
 		d.assumed = "f=" + logtext.Escape(candidates[0])
 		d.settle()
 	}
+}
+
+// columnsWithOperations returns the open columns that have few texts, among them the name of a known operation.
+func (d *Draft) columnsWithOperations() []string {
+	known := d.operations()
+	return algo.Filter(d.openColumns, func(column string) bool {
+		texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return strings.ToLower(r.Text(column)) })
+		return len(texts) <= maxAlike && slices.ContainsFunc(texts, func(text string) bool { return indexOf(text, known) >= 0 })
+	})
 }
 
 // indexOf returns the index of the operation that has the name or alias f, or -1.

@@ -65,7 +65,7 @@ func (d *Draft) Text(given commandline.Line, model string, refusal error) string
 		lines = append(lines, "Unless you mend this too, the command will stop with: "+phrase.FirstLine(refusal.Error()))
 	case model != "" && d.given.Model == nil:
 		lines = append(lines, "Without --model, Pinyon will take the model "+model+".")
-	case d.given.Model == nil && d.openColumns != nil && !d.mapping.Has("f"):
+	case d.given.Model == nil && d.openColumns != nil && !d.mapping.Has("f") && len(d.columnsWithOperations()) == 0:
 		lines = append(lines, "No column has the name of a known operation. So add --model, such as kv (get, put, delete, "+
 			"cas), counter (add, read) or queue (enqueue, dequeue), and rename each operation, as in op.load=get. "+
 			"`pinyon models` lists all.")
