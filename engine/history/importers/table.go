@@ -607,7 +607,7 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 		u.doubt(out)
 	}
 	switch {
-	case u.hasOutcome && u.outcome == evOK && !u.saysNo() && !u.kind.errorSaysMissing:
+	case u.hasOutcome && u.outcome == evOK && !u.saysNo():
 		r.doubtErrorBesideSuccess(row, u)
 	case !u.hasOutcome && u.outcome == evInfo:
 		r.doubtResultOfPending(row, u)

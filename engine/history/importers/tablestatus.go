@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
 )
 
 // anyOtherStatus stands in ok=, fail= or info= for every status that the mapping does not list.
@@ -187,6 +188,10 @@ func IsError(v history.Value) bool {
 // doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error message which the
 // mapping does not explain. A status is often set before the reply has arrived.
 func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
+	mayMiss := u.f == "" || r.onlyReads(u.f) || u.operation.kind == opname.Delete // an event need not name its operation
+	if u.kind.errorSaysMissing && mayMiss {
+		return
+	}
 	for _, errors := range r.m.columns["error"] {
 		message, _ := r.combine(row, "error", []column{errors}) // a bad cell is reported when the message is read
 		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
