@@ -66,9 +66,12 @@ func (p Pass) rewritesOnlySameValues() bool {
 	if v.Read == nil || p.Subject.Transactional || len(p.Oracles) > 0 {
 		return false
 	}
-	writes := algo.Filter(v.Positions(), func(x int32) bool { return !v.Read[x] && !v.Idle[x] })
+	isWrite := func(x int32) bool { return !v.Read[x] && !v.Idle[x] }
 	stored := map[int32]history.Value{} // by key
-	for _, x := range writes {
+	for x := range int32(v.N) {         // most histories show a second value within a few operations
+		if !isWrite(x) {
+			continue
+		}
 		value := v.Effect(x).Stores
 		if other, isWritten := stored[v.Key[x]]; value == history.Absent || isWritten && value != other {
 			return false
@@ -77,7 +80,7 @@ func (p Pass) rewritesOnlySameValues() bool {
 	}
 	clock := v.Clock().Exact()
 	firstToReturn := map[int32]int32{} // by key
-	for _, x := range algo.Filter(order.ByReturn(v), func(x int32) bool { return !v.Read[x] && !v.Idle[x] && !v.Info[x] }) {
+	for _, x := range algo.Filter(order.ByReturn(v), func(x int32) bool { return isWrite(x) && !v.Info[x] }) {
 		first, isWritten := firstToReturn[v.Key[x]]
 		if !isWritten {
 			firstToReturn[v.Key[x]] = x

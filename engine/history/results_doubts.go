@@ -23,8 +23,8 @@ var (
 // IsOK reports whether v is an acknowledgement that nobody would use as an id or a tag.
 func IsOK(v Value) bool { return slices.Contains(okWords, v) }
 
-// IsFiller reports whether a text may stand in a cell that has no value. Unlike a word for null, a dash is never taken
-// for one unless the user says so.
+// IsFiller reports whether a text may stand in a cell that has no value. A dash is not in the class WordNull, because it
+// may also be the name of a client, or a result that was not recorded.
 func IsFiller(text string) bool { return text == "-" || WordOfText(text) == WordNull }
 
 // SaysNoError reports whether v is what a client records in place of an error if there was none.

@@ -192,12 +192,12 @@ func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
 	if u.kind.errorSaysMissing && mayMiss {
 		return
 	}
-	for _, errors := range r.m.columns["error"] {
-		message, _ := r.combine(row, "error", []column{errors}) // a bad cell is reported when the message is read
+	for _, errorColumn := range r.m.columns["error"] {
+		message, _ := r.combine(row, "error", []column{errorColumn}) // a bad cell is reported with the message
 		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
 			r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; if it may "+
 				"not have taken effect, put %s+ before the columns of outcome=, and add the error to info=. Otherwise drop "+
-				"that column from error=", row.line, errors.text)
+				"that column from error=", row.line, errorColumn.text)
 		}
 	}
 }

@@ -92,7 +92,7 @@ func (d *Draft) askAboutOperations() {
 		switch {
 		case d.lacksOperation(rows[0]) && !d.mapping.Has("skip"):
 			d.askWhether("skip", "", "rows without an operation, as on "+d.place(rows[0])+
-				". Leaving them out also takes --allow lines-skipped. If they are only messages, and no responses")
+				". Leaving them out also takes --allow lines-skipped. If they are log messages and not responses")
 		case f == "":
 		case at < 0 && known != nil && !mayBeStatement:
 			d.askForName(recorded, rows[0])
