@@ -188,8 +188,8 @@ func IsError(v history.Value) bool {
 // doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error message which the
 // mapping does not explain. A status is often set before the reply has arrived.
 func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
-	mayMiss := u.f == "" || r.onlyReads(u.f) || u.operation.kind == opname.Delete // an event need not name its operation
-	if u.kind.errorSaysMissing && mayMiss {
+	// That the key was absent is an answer to anything but a plain write, which would have created it.
+	if u.kind.errorSaysMissing && u.operation.kind != opname.Write {
 		return
 	}
 	for _, errorColumn := range r.m.columns["error"] {
