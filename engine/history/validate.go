@@ -231,7 +231,8 @@ func (a *About) joinAdvice() string {
 	if a.Format != "table" {
 		return ""
 	}
-	return "; if several clients have this name, join the columns that tell them apart, as in process=host+thread"
+	return "; if several clients have this name, join the columns that tell them apart, as in process=host+thread; " +
+		"if rows have a latency and one time, see whether that time belongs in invoke= or in return="
 }
 
 // inFile chooses between advice for a file, where flags apply, and for a history built in Go.

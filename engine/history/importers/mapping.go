@@ -64,8 +64,9 @@ Columns:
     prefix   the prefix of the keys that a list or a scan reads
     receipt  the name of a delivery, by which an ack refers to its element
     pair     with type: what a request shares with its response. The two are
-             then one row, in which answer.c is the response's column c.
-             time is read in both. Without it, use invoke=(row),return=answer.(row)
+             then one row. Results come from the response, and answer.c names
+             any other column c of it. time is read in both. Without it, use
+             invoke=(row),return=(row)
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,

@@ -4,7 +4,8 @@ package importers
 // outcome, and says where their inputs and outputs come from. It is made from the mapping, the shapes that the
 // operation declares, and the table of words in package history. It never depends on another row, or on a verdict.
 //
-// Rules keep two laws. A row that breaks one is still read, but with a warning that puts any verdict in doubt.
+// Rules keep two laws. A row that breaks one is still read, but with a warning that puts any verdict in doubt
+// (tabledoubts.go).
 //
 //   - No result is dropped. If the status takes the place of the cell of the output, that cell must not say more.
 //   - No value is invented. A status supplies only a yes, a no, or the null of a miss. A cell that the mapping names
@@ -13,9 +14,11 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 )
 
@@ -51,6 +54,8 @@ type rule struct {
 	isShared bool
 	// skipsInput and skipsOutput say that the cell for in= or out= holds something else in these rows.
 	skipsInput, skipsOutput bool
+	// outputIsInInput says that the columns for out= are among those for in=, and that the operation may take an input.
+	outputIsInInput bool
 	// inputMayBeResult says that a filled input outranks the status, as it may be a command tag such as DELETE 0.
 	inputMayBeResult bool
 	source           outputSource
@@ -149,6 +154,9 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 func (r *tableReader) divideSharedCell(u *rule) {
 	name := opName(u.kind.name)
 	hasPrefix := r.m.columns["prefix"] != nil && (u.f == "list" || u.f == "scan") // which is then its input
+	isInput := func(column string) bool { return slices.Contains(r.m.Columns("in", name), column) }
+	mayTakeInput := !r.takesNoInput(u.operation) && !isScan(u.f) && firstWord(u.f) != "select"
+	u.outputIsInInput = mayTakeInput && algo.All(r.m.Columns("out", name), isInput)
 	// The steps of a transaction hold both what was asked and what was found.
 	if !r.sharesCell(name) || hasPrefix || u.operation.kind == opname.Transaction {
 		return
@@ -320,6 +328,14 @@ func (u *rule) saysNo() bool { return u.meaning == "refused" || u.meaning == "mi
 // returnsValue reports whether the output is a value of the object. A yes or no would be taken for such a value.
 func (u *rule) returnsValue() bool {
 	return u.operation.kind.Finds() || returnsOldValue(u.operation.Name) || firstWord(u.f) == "select"
+}
+
+// showsMiss reports whether the output of a row with this cell for out= says that the key was absent or unchanged.
+func (u *rule) showsMiss(out cell) bool {
+	if u.returnsValue() {
+		return u.result(out).v == history.Null
+	}
+	return isRefusal(u.result(out).v)
 }
 
 // ownCell returns the cell for out= if it is about the output, and otherwise an empty one.

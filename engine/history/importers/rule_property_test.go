@@ -123,6 +123,8 @@ var logStyles = []logStyle{
 	{name: "full events", mapping: eventFields + "in=value,out=value," + ownWords, calls: fullCalls, rows: twoFullRows},
 	{name: "pairs", mapping: "process=client,f=op,key=key,type=type,pair=client,in=value,out=answer.value," +
 		"outcome=answer.status,invoke=time,return=answer.time," + ownWords, calls: fullCalls, rows: twoRows},
+	{name: "pairs without prefixes", mapping: eventFields + "pair=client,in=value,out=value," + ownWords, calls: fullCalls,
+		rows: twoRows},
 	{name: "statements", mapping: rowColumns + "in=value,out=result,autocommit=on,ok=200,fail=500,info=504,missing.select=404",
 		calls: "get/ok get/missing put/ok put/fail put/info setnx/ok delete/ok", rows: asStatement,
 		options: Options{Model: "rw-register", Statements: true, Transactional: true}},

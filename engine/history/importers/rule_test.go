@@ -89,3 +89,63 @@ func TestStatementsWithWordsOfTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+func TestAResultWithoutAReturnTimeIsInDoubt(t *testing.T) {
+	row := func(op, in, out, end string) string {
+		return "op,k,v,r,s,e\n" + strings.Join([]string{op, "x", in, out, "0", end}, ",") + "\n"
+	}
+	steps := func(list string) string { return `{"op":"txn","v":` + list + `,"s":0,"e":null}` + "\n" }
+	const doubt, none = "so it counts as pending, and its result", "info @0\n(end)"
+	checkTableCases(t, "f=op,in=v,invoke=s,return=e", []tableCase{
+		{"a value", "out=r", row("get", "", "7", ""), doubt},
+		{"a zero", "out=r", row("get", "", "0", ""), doubt},
+		{"a count that equals its amount", "out=r", row("add", "1", "1", ""), doubt},
+		{"a read in the only column", "out=v", row("get", "7", "", ""), doubt},
+		{"a listing beside its prefix", "out=v,prefix=k", row("list", "[7]", "", ""), doubt},
+		{"a step that has read", "out=v", steps(`[["w","x",1],["r","y",0]]`), doubt},
+		{"a scan that has read", "out=v", steps(`[["scan",{},[]]]`), doubt},
+		{"a value beside a time that means never", "out=r,pending=-1", row("get", "", "7", "-1"), doubt},
+		{"not a zero beside that time", "out=r,pending=-1", row("get", "", "0", "-1"), none},
+		{"not a word for an error", "out=r", row("get", "", "timeout", ""), none},
+		{"not a word for null", "out=r,nil=lost", row("get", "", "lost", ""), none},
+		{"not an input in the only column", "out=v", row("put", "7", "", ""), none},
+		{"not a part of the input", "in.cas=v+r,out=r", row("cas", "6", "7", ""), none},
+		{"not steps that have yet to read", "out=v", steps(`[["w","x",1],["r","y",null]]`), none},
+	})
+}
+
+func TestAMissBesideASuccessMustShowInTheResult(t *testing.T) {
+	row := func(op, in, out string) string {
+		return "op,k,v,r,st,err,s,e\n" + strings.Join([]string{op, "x", in, out, "ok,NoSuchKey,0,1"}, ",") + "\n"
+	}
+	const doubt, none = "line 2 counts as ok, but it has an error", "NoSuchKey\n(end)"
+	checkTableCases(t, "f=op,key=k,in=v,out=r,error=err,invoke=s,return=e", []tableCase{
+		{"a write", "outcome=st", row("put", "1", ""), doubt},
+		{"a delete without a result", "outcome=st", row("delete", "", ""), doubt},
+		{"a compare-and-set that succeeded", "outcome=st", row("setnx", "1", "true"), doubt},
+		{"a swap that found a zero", "outcome=st", row("swap", "1", "0"), doubt},
+		{"not a swap that found nothing", "outcome=st", row("swap", "1", "null"), none},
+		{"not a delete that says no", "outcome=st", row("delete", "", "false"), none},
+		{"not a read", "outcome=st", row("get", "", ""), none},
+		{"not if the error is the status", "outcome=err+st,missing=NoSuchKey", row("delete", "", ""), `= "not found" ok`},
+	})
+}
+
+func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
+	pair := func(request, response string) string {
+		return "ty,id,t,op,v,st,n\ncall,1,0," + request + "\nend,1,5," + response + "\n"
+	}
+	checkTableCases(t, "type=ty,pair=id,f=op,in=v", []tableCase{
+		{"a status", "time=t,outcome=st", pair("put,1,,", ",,timeout,"), "put(1) info @0"},
+		{"a status, if the request has one too", "time=t,outcome=st", pair("put,1,ok,", ",,timeout,"), "put(1) info @0"},
+		{"the request's status, if no response has one", "time=t,outcome=st", pair("put,1,fail,", ",,,"), "put(1) fail"},
+		{"the order that the user gave", "time=t,outcome=st+answer.n", pair("put,1,fail,", ",,ok,"), "put(1) fail"},
+		{"an error", "time=t,error=st", pair("put,1,,", ",,reset,"), "has an error but no outcome"},
+		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
+		{"a result of one operation", "time=t,out.get=v", pair("get,,,", ",7,,"), "get() = 7 ok"},
+		{"a hint", "time=t,hint.rev=n", pair("put,1,,", ",,,9"), "rev=9"},
+		{"the request's hint, if both have one", "time=t,hint.rev=n", pair("put,1,,8", ",,,9"), "rev=8"},
+		{"one column for both times", "invoke=t,return=t", pair("put,1,,", ",,,"), "put(1) ok @0..5"},
+		{"positions for both", "invoke=(row),return=(row)", pair("put,1,,", ",,,"), "put(1) ok @1..2"},
+	})
+}

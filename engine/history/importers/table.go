@@ -76,6 +76,7 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if err := m.settleJoins(src); err != nil {
 		return nil, err
 	}
+	m.settleResponseColumns(src)
 	if (o.Statements || o.Model == streamModel) && m.fitsStatements() && m.columns["txn"] == nil {
 		rows = unsureRows
 	}
@@ -598,20 +599,6 @@ func (r *tableReader) operation(row *tableRow) error {
 		return r.statement(row, op.F)
 	}
 	return nil
-}
-
-// raiseDoubt warns of a row if its rule may misread it.
-func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
-	if u.doubt != nil {
-		out, _ := r.get(row, "out") // an error is reported when the output is read
-		u.doubt(out)
-	}
-	switch {
-	case u.hasOutcome && u.outcome == evOK && !u.saysNo():
-		r.doubtErrorBesideSuccess(row, u)
-	case !u.hasOutcome && u.outcome == evInfo:
-		r.doubtResultOfPending(row, u)
-	}
 }
 
 // readCommit returns "commit", or "abort" if the result of the commit says that it rolled back.

@@ -19,9 +19,12 @@ const answerPrefix = "answer"
 // the clock of a log that has none.
 const positionColumn = "(row)"
 
-// splitTimeOfPairs makes time= the call time of a request and the return time of its response. As the only time of the
-// joined row, it would show no real time.
+// splitTimeOfPairs makes one column of times the call time of a request and the return time of its response. As the only
+// time of the joined row, it would show no real time.
 func (m *Mapping) splitTimeOfPairs() {
+	if m.columns["return"] != nil && m.joined("return") == m.joined("invoke") {
+		m.columns["return"] = algo.Map(m.columns["return"], column.inAnswer)
+	}
 	time := m.columns["time"]
 	if time == nil || m.columns["invoke"] != nil || m.columns["return"] != nil || m.columns["took"] != nil {
 		return
@@ -30,14 +33,68 @@ func (m *Mapping) splitTimeOfPairs() {
 		return
 	}
 	m.columns["invoke"] = time
-	m.columns["return"] = algo.Map(time, func(c column) column {
-		return column{text: answerPrefix + "." + c.text, parts: slices.Concat([]string{answerPrefix}, c.parts)}
-	})
+	m.columns["return"] = algo.Map(time, column.inAnswer)
 	delete(m.columns, "time")
 	if unit := m.units["time"]; unit != 0 {
 		m.units["invoke"] = unit
 		m.units["return"] = unit
 	}
+}
+
+// Only a response can tell a result. A hint, a node or a version may come from either row.
+var (
+	resultNames = []string{"out", "outcome", "error", "found", "return", "took"}
+	eitherNames = []string{"hint", "node", "version"}
+)
+
+// settleResponseColumns adds answerPrefix to each column of a result that some response fills, and to each column of
+// eitherNames that only responses fill. To look for such a cell in the request would drop it.
+func (m *Mapping) settleResponseColumns(src *source) {
+	if m.columns["pair"] == nil {
+		return
+	}
+	hasPrefix := func(c column) bool {
+		_, isOfResponse := c.ofAnswer()
+		return isOfResponse
+	}
+	for name, columns := range m.columns {
+		base, _, _ := strings.Cut(name, ".")
+		isResult := slices.Contains(resultNames, base)
+		// With the prefix on one column, the user has said that the others are those of the request.
+		isSettled := slices.ContainsFunc(columns, hasPrefix) || slices.Contains(m.onlyByOperation, name)
+		if isSettled || !isResult && !slices.Contains(eitherNames, base) {
+			continue
+		}
+		m.columns[name] = algo.Map(columns, func(c column) column {
+			if m.isFilled(src, c, false) && (isResult || !m.isFilled(src, c, true)) {
+				return c.inAnswer()
+			}
+			return c
+		})
+	}
+}
+
+// isFilled reports whether some request fills a column, or without inRequest, some response.
+func (m *Mapping) isFilled(src *source, c column, inRequest bool) bool {
+	direction := m.columns["direction"][0]
+	isHeader := func(names []string) error {
+		if direction.indexIn(names) < 0 {
+			return errNoHeader
+		}
+		return nil
+	}
+	isFilled := false
+	_ = src.rows(isHeader, func(row *tableRow) error { // any error is reported when the table is read
+		rowType, _ := row.find(direction)
+		isRequest := m.word(rowType.text, "start") != ""
+		isMessage := m.word(rowType.text, "skip") != ""
+		if found, _ := row.find(c); found.text != "" && isRequest == inRequest && !isMessage {
+			isFilled = true
+			return errEnough
+		}
+		return nil
+	})
+	return isFilled
 }
 
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.
@@ -143,6 +200,11 @@ func (r *tableReader) statusOfResponse(row *tableRow) (cell, error) {
 			"info=, or with end= if it says nothing about the outcome", orNone(direction.text))
 	}
 	return direction, nil
+}
+
+// inAnswer returns the column c of the response.
+func (c column) inAnswer() column {
+	return column{text: answerPrefix + "." + c.text, parts: slices.Concat([]string{answerPrefix}, c.parts)}
 }
 
 // ofAnswer returns the column of the response that c names, if c starts with answerPrefix.

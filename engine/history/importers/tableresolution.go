@@ -231,7 +231,8 @@ func (r *tableReader) delayOverlappingCalls(rows []int32) error {
 			if delay > r.rep.Resolution+rounding+r.clockError {
 				return r.failAt(h, i, "took", "this call overlaps earlier calls of its "+
 					"process by %v, which is more than the resolution of the times explains; check the unit of the "+
-					"latencies, or use --async if the client is asynchronous, or --clock-error if its clock stepped back",
+					"latencies and whether the time belongs in invoke= or in return=, or use --async if the client is "+
+					"asynchronous, or --clock-error if its clock stepped back",
 					time.Duration(delay))
 			}
 			moved.call = recorded.call + delay

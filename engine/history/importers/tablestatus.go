@@ -12,7 +12,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
-	"pinyon/internal/opname"
 )
 
 // anyOtherStatus stands in ok=, fail= or info= for every status that the mapping does not list.
@@ -178,40 +177,4 @@ func (r *tableReader) unmappedStatus(row *tableRow) error {
 	return r.fail(c, "outcome", "the status %s has no meaning yet; map it with ok= if the store answered, refused= if its "+
 		"answer was no, fail= if the operation certainly had no effect, or info= if that is unknown. Only answers are checked",
 		orNone(c.text))
-}
-
-// IsError reports whether a cell in a column of errors tells of one. Logs fill that column with -, none or 0 otherwise.
-func IsError(v history.Value) bool {
-	return !history.SaysNoError(v) && v != history.String("-") && v != history.Int(0)
-}
-
-// doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error message which the
-// mapping does not explain. A status is often set before the reply has arrived.
-func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
-	// That the key was absent is an answer to anything but a plain write, which would have created it.
-	if u.kind.errorSaysMissing && u.operation.kind != opname.Write {
-		return
-	}
-	for _, errorColumn := range r.m.columns["error"] {
-		message, _ := r.combine(row, "error", []column{errorColumn}) // a bad cell is reported with the message
-		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
-			r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; if it may "+
-				"not have taken effect, put %s+ before the columns of outcome=, and add the error to info=. Otherwise drop "+
-				"that column from error=", row.line, errorColumn.text)
-		}
-	}
-}
-
-// doubtResultOfPending warns of a row that is pending only because it has no return time, although it has a result.
-func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
-	in, _ := r.get(row, "in") // a bad cell is reported when the call is read
-	out, _ := r.get(row, "out")
-	out = u.ownCell(out)
-	word := history.WordOf(out.v)
-	saysNoAnswer := saysNothing(out) || word == history.WordError || word == history.WordTimeout
-	repeatsInput := out.v == in.v && !u.skipsInput
-	if !saysNoAnswer && !repeatsInput {
-		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
-			"its result is not checked; log that time, or add the text to nil= if it only says that there was no answer", row.line)
-	}
 }

@@ -1,7 +1,6 @@
 package importers
 
 import (
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -101,65 +100,10 @@ func (r *tableReader) valueOfResult(u *rule, c cell) history.Value {
 	return c.v
 }
 
-// saysNothing reports whether a cell has no value: it is blank, a word for nothing, or the zero value that Go returns
-// beside an error.
-func saysNothing(c cell) bool {
-	word := history.WordOf(c.v)
-	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v) ||
-		c.v == history.String("-")
-}
-
-// onlySaysMissing reports whether a result says no more than that nothing was found, as {"error":"not found"} does.
-func onlySaysMissing(v history.Value) bool {
-	members, isObject := v.Members()
-	if !isObject {
-		return saysNothing(cell{v: v}) || isRefusal(v)
-	}
-	// An object of zeros may be a stored value, so some member must say that it is a miss.
-	namesMiss := func(m history.Member) bool {
-		return m.Value.Kind() == history.KindObject || history.WordOf(m.Value) == history.WordNotFound
-	}
-	return slices.ContainsFunc(members, namesMiss) &&
-		algo.All(members, func(m history.Member) bool { return onlySaysMissing(m.Value) })
-}
-
-// doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same.
-func (r *tableReader) doubtValueOfMiss(out cell) {
-	if !onlySaysMissing(out.v) {
-		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
-			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
-			out.line, orNone(out.v.Text()))
-	}
-}
-
-// doubtResultOfRefusal warns if the status of a row is an answer, and the cell of its output gives another. Only one of
-// the two can be checked.
-func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
-	tag, isTag := parseCommandTag(out.v)
-	saysNo := isRefusal(out.v) || isTag && tag.rows == 0 || r.m.meaningOf(out.text) != ""
-	saysYes := history.ResultOf(out.v) == history.ResultSucceeded
-	agrees := out.text == u.kind.status || u.saysNo() && saysNo || !u.saysNo() && saysYes
-	// A cell that takes the place of the status is checked, even if it is 0.
-	if u.replaces(out) && saysNothing(out) || agrees {
-		return
-	}
-	r.warnOnce("two answers", r.rep.warnEitherWay, "the %s on line %d has the result %s beside a status that means %q, "+
-		"and only one of them is checked; correct that row, or map the column only for the operations whose result it "+
-		"holds, as in out.get=", u.f, out.line, orNone(out.v.Text()), u.meaning)
-}
-
 // isRefusal reports whether a value, if it is a result, says that a condition was false or that the key was absent.
 func isRefusal(v history.Value) bool {
 	result := history.ResultOf(v)
 	return result == history.ResultRefused || result == history.ResultNotFound
-}
-
-// doubtEcho warns if a cell that is taken for a value, such as an echo of the input, could also be a refusal.
-func (r *tableReader) doubtEcho(result history.Value, line int32) {
-	if isRefusal(result) {
-		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
-			"refusal; log results in a column of their own", result.Text(), line)
-	}
 }
 
 // goStructs reports whether the columns are those of Porcupine's operations, of

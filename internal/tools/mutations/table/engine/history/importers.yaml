@@ -307,10 +307,70 @@
   test: TestASharedCellThatMayBeEitherIsInDoubt
 
 - rule: A result that a status replaces is in doubt.
-  file: tablevalue.go
+  file: tabledoubts.go
   old: 'if u.replaces(out) && saysNothing(out) || agrees {'
   new: 'if u.replaces(out) || agrees {'
   test: TestEveryMappedCellMatters
+
+- rule: A result without a return time is in doubt.
+  file: tabledoubts.go
+  old: 'case !u.hasOutcome && u.outcome == evInfo:'
+  new: 'case false:'
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: A zero without a return time is a result, unless the row has a placeholder for that time.
+  file: tabledoubts.go
+  old: 'returned.text != "" && '
+  new: 'returned.line >= 0 && '
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: A step that has read something is a result.
+  file: tabledoubts.go
+  old: '!hasReadValue(out.v) && '
+  new: ''
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: A result that only equals its input is a result.
+  file: rule.go
+  old: 'algo.All(r.m.Columns("out", name), isInput)'
+  new: '(algo.All(r.m.Columns("out", name), isInput) || true)'
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: An error beside a success is in doubt.
+  file: tabledoubts.go
+  old: 'case u.hasOutcome && u.outcome == evOK && !u.saysNo():'
+  new: 'case false:'
+  test: TestAMissBesideASuccessMustShowInTheResult
+
+- rule: A miss beside a success is in doubt unless the result shows it.
+  file: rule.go
+  old: 'return isRefusal(u.result(out).v)'
+  new: 'return true'
+  test: TestAMissBesideASuccessMustShowInTheResult
+
+- rule: A value beside a miss is in doubt.
+  file: tabledoubts.go
+  old: 'if !onlySaysMissing(out.v) {'
+  new: 'if false {'
+  test: TestAValueBesideAMissIsInDoubt
+
+- rule: A result is read in the response, even if the request fills its column too.
+  file: tablepairs.go
+  old: '(isResult || !m.isFilled(src, c, true))'
+  new: '!m.isFilled(src, c, true)'
+  test: TestAResponseSuppliesTheResultOfItsRequest
+
+- rule: A hint that both a request and its response have is that of the request.
+  file: tablepairs.go
+  old: '(isResult || !m.isFilled(src, c, true))'
+  new: 'true'
+  test: TestAResponseSuppliesTheResultOfItsRequest
+
+- rule: One column for both times of a pair gives real time.
+  file: tablepairs.go
+  old: 'm.joined("return") == m.joined("invoke")'
+  new: 'false'
+  test: TestAResponseSuppliesTheResultOfItsRequest
 
 - rule: A paired response of type fail is a failure.
   file: tablepairs.go
@@ -545,7 +605,7 @@
   test: TestAStatusAndAResultMustAgree
 
 - rule: An echo that may be a refusal is in doubt.
-  file: tablevalue.go
+  file: tabledoubts.go
   old: 'if isRefusal(result) {'
   new: 'if false {'
   test: TestAnEchoThatMayBeARefusal

@@ -1,0 +1,143 @@
+package importers
+
+// This file enforces the law of rule.go that no result is dropped. Each function compares the cells of one row with the
+// row's rule, and warns if some cell says more than the operation that the rule makes of the row.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/opname"
+)
+
+// raiseDoubt warns of a row if its rule may misread it.
+func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
+	if u.doubt != nil {
+		out, _ := r.get(row, "out") // an error is reported when the output is read
+		u.doubt(out)
+	}
+	switch {
+	case u.hasOutcome && u.outcome == evOK && !u.saysNo():
+		r.doubtErrorBesideSuccess(row, u)
+	case !u.hasOutcome && u.outcome == evInfo:
+		r.doubtResultOfPending(row, u)
+	}
+}
+
+// IsError reports whether a cell in a column of errors tells of one. Logs fill that column with -, none or 0 otherwise.
+func IsError(v history.Value) bool {
+	return !history.SaysNoError(v) && v != history.String("-") && v != history.Int(0)
+}
+
+// doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error which neither the
+// mapping nor its output explains. A status is often set before the reply has arrived.
+func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
+	if u.kind.errorSaysMissing {
+		if out, _ := r.get(row, "out"); u.showsMiss(out) { // a bad cell is reported when the output is read
+			return
+		}
+	}
+	for _, errorColumn := range r.m.columns["error"] {
+		message, _ := r.combine(row, "error", []column{errorColumn}) // a bad cell is reported with the message
+		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
+			r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; put %s+ "+
+				"before the columns of outcome=, and add the error to info= if the call may not have taken effect, or to "+
+				"missing= if the key was absent. If the error does not matter, drop that column from error=",
+				row.line, errorColumn.text)
+		}
+	}
+}
+
+// doubtResultOfPending warns of a row that has a result, although it lacks both a status and a return time. Such a row is
+// pending, so that nothing checks its result.
+func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
+	out, _ := r.get(row, "out") // a cell that cannot be read has text, and so counts as a result
+	out = u.ownCell(out)
+	word := history.WordOf(out.v)
+	// A program that prints a struct has a placeholder for the time, and zero values in its other fields.
+	returned, _ := r.get(row, r.timeName())
+	isZeroOfStruct := returned.text != "" && (isZero(out.v) || out.v == history.False)
+	switch {
+	case word == history.WordBlank, word == history.WordNull, out.v == history.String("-"), isZeroOfStruct:
+	case word == history.WordError, word == history.WordTimeout:
+	case out.isSteps() && !hasReadValue(out.v) && r.repeatsInput(row, out):
+	case !out.isSteps() && u.outputIsInInput:
+	default:
+		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
+			"its result %s is not checked; log that time, or leave the result empty if the call got no answer",
+			row.line, orNone(out.v.Text()))
+	}
+}
+
+// repeatsInput reports whether a cell has the same value as the row's cell for in=.
+func (r *tableReader) repeatsInput(row *tableRow, c cell) bool {
+	in, _ := r.get(row, "in") // a bad cell is reported when the call is read
+	return c.v == in.v
+}
+
+// hasReadValue reports whether some step of a transaction, such as ["r","x",1], says what it has found.
+func hasReadValue(transaction history.Value) bool {
+	steps, _ := transaction.Elems()
+	return slices.ContainsFunc(steps, func(step history.Value) bool {
+		parts, _ := step.Elems()
+		name := fName(parts[0])
+		isRead := opname.KindOf(name).Finds() || isScan(name) || firstWord(name) == "select"
+		return isRead && len(parts) > 2 && parts[len(parts)-1] != history.Null
+	})
+}
+
+// saysNothing reports whether a cell has no value: it is blank, a word for nothing, or the zero value that Go returns
+// beside an error.
+func saysNothing(c cell) bool {
+	word := history.WordOf(c.v)
+	return word == history.WordBlank || word == history.WordNull || word == history.WordEmpty || isZero(c.v) ||
+		c.v == history.String("-")
+}
+
+// onlySaysMissing reports whether a result says no more than that nothing was found, as {"error":"not found"} does.
+func onlySaysMissing(v history.Value) bool {
+	members, isObject := v.Members()
+	if !isObject {
+		return saysNothing(cell{v: v}) || isRefusal(v)
+	}
+	// An object of zeros may be a stored value, so some member must say that it is a miss.
+	namesMiss := func(m history.Member) bool {
+		return m.Value.Kind() == history.KindObject || history.WordOf(m.Value) == history.WordNotFound
+	}
+	return slices.ContainsFunc(members, namesMiss) &&
+		algo.All(members, func(m history.Member) bool { return onlySaysMissing(m.Value) })
+}
+
+// doubtValueOfMiss warns if a read that is said to have found nothing has a value all the same.
+func (r *tableReader) doubtValueOfMiss(out cell) {
+	if !onlySaysMissing(out.v) {
+		r.warnOnce("value of a miss", r.rep.warnEitherWay, "the read on line %d is taken to have found nothing, but it has "+
+			"the value %s; correct that row, or add that text to nil= if it only says that nothing was found",
+			out.line, orNone(out.v.Text()))
+	}
+}
+
+// doubtResultOfRefusal warns if the status of a row is an answer, and the cell of its output gives another. Only one of
+// the two can be checked.
+func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
+	tag, isTag := parseCommandTag(out.v)
+	saysNo := isRefusal(out.v) || isTag && tag.rows == 0 || r.m.meaningOf(out.text) != ""
+	saysYes := history.ResultOf(out.v) == history.ResultSucceeded
+	agrees := out.text == u.kind.status || u.saysNo() && saysNo || !u.saysNo() && saysYes
+	// A cell that takes the place of the status is checked, even if it is 0.
+	if u.replaces(out) && saysNothing(out) || agrees {
+		return
+	}
+	r.warnOnce("two answers", r.rep.warnEitherWay, "the %s on line %d has the result %s beside a status that means %q, "+
+		"and only one of them is checked; correct that row, or map the column only for the operations whose result it "+
+		"holds, as in out.get=", u.f, out.line, orNone(out.v.Text()), u.meaning)
+}
+
+// doubtEcho warns if a cell that is taken for a value, such as an echo of the input, could also be a refusal.
+func (r *tableReader) doubtEcho(result history.Value, line int32) {
+	if isRefusal(result) {
+		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
+			"refusal; log results in a column of their own", result.Text(), line)
+	}
+}
