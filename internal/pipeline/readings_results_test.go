@@ -267,6 +267,7 @@ func TestAdviceAboutAResultLeadsSomewhere(t *testing.T) {
 		{"kv", `get - "None"; put 10 -; get - "Some(10)"`, "", "!Some(10)=null"},
 		{"counter", "add 3 0; add 2 3", "", "--map op.add=get-and-add"},
 		{"kv", "put 7 null; put 8 7", "", "pass --map op.put=swap"},
+		{"kv", "put 7 null; put 8 7", "", "If --map already renames this operation, put the new name there"},
 		{"kv", "put 7 null; delete - 7", "", "pass --map op.delete=get-and-delete"},
 		{"queue", "enqueue 5 1; enqueue 6 0", "", "got 0;"},
 		{"queue:capacity=1", `enqueue 1 true; dequeue - ["Some",1]`, "", "'dequeue:*=.1'"},

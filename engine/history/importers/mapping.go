@@ -64,9 +64,10 @@ Columns:
     prefix   the prefix of the keys that a list or a scan reads
     receipt  the name of a delivery, by which an ack refers to its element
     pair     with type: what a request shares with its response. The two are
-             then one row. Results come from the response, and answer.c names
-             any other column c of it. time is read in both. Without it, use
-             invoke=(row),return=(row)
+             then one row. out, found, outcome, error, return and took come from
+             the response if it has them. So do hints, node, version and receipt,
+             if the request lacks them. answer.c is always the response's column
+             c. time is read in both. Without it, use invoke=(row),return=(row)
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,
@@ -156,6 +157,7 @@ type Mapping struct {
 type column struct {
 	text  string // as messages have it
 	parts []string
+	side  pairSide
 }
 
 var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "return", "took", "type", "time", "outcome", "error", "node", "found", "txn"}
@@ -496,5 +498,5 @@ func joinedColumns(text string) []column { return algo.Map(logtext.SplitEscaped(
 
 // newColumn reads the name of a column, or a path with dots between its parts.
 func newColumn(text string) column {
-	return column{logtext.Unescape(text), phrase.Each(logtext.SplitEscaped(text, '.'), logtext.Unescape)}
+	return column{text: logtext.Unescape(text), parts: phrase.Each(logtext.SplitEscaped(text, '.'), logtext.Unescape)}
 }

@@ -54,8 +54,8 @@ type rule struct {
 	isShared bool
 	// skipsInput and skipsOutput say that the cell for in= or out= holds something else in these rows.
 	skipsInput, skipsOutput bool
-	// outputIsInInput says that the columns for out= are among those for in=, and that the operation may take an input.
-	outputIsInInput bool
+	// readsOutAsInput says that the cells for out= are part of the input, and so are not lost if the row has no output.
+	readsOutAsInput bool
 	// inputMayBeResult says that a filled input outranks the status, as it may be a command tag such as DELETE 0.
 	inputMayBeResult bool
 	source           outputSource
@@ -136,6 +136,10 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	}
 
 	r.divideSharedCell(u)
+	name := opName(kind.name)
+	takesInput := !u.skipsInput && !r.takesNoInput(u.operation) && !isScan(u.f) && firstWord(u.f) != "select"
+	isInput := func(column string) bool { return slices.Contains(r.m.Columns("in", name), column) }
+	u.readsOutAsInput = takesInput && algo.All(r.m.Columns("out", name), isInput)
 	switch {
 	case r.m.meaningOf(status) != "":
 		r.takeAnswer(u, status)
@@ -154,9 +158,6 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 func (r *tableReader) divideSharedCell(u *rule) {
 	name := opName(u.kind.name)
 	hasPrefix := r.m.columns["prefix"] != nil && (u.f == "list" || u.f == "scan") // which is then its input
-	isInput := func(column string) bool { return slices.Contains(r.m.Columns("in", name), column) }
-	mayTakeInput := !r.takesNoInput(u.operation) && !isScan(u.f) && firstWord(u.f) != "select"
-	u.outputIsInInput = mayTakeInput && algo.All(r.m.Columns("out", name), isInput)
 	// The steps of a transaction hold both what was asked and what was found.
 	if !r.sharesCell(name) || hasPrefix || u.operation.kind == opname.Transaction {
 		return
@@ -178,7 +179,7 @@ func (r *tableReader) divideSharedCell(u *rule) {
 		u.skipsOutput = true
 		if names, isOptional := amountNames[u.f]; isOptional && r.txns == nil {
 			u.doubt = func(shared cell) {
-				if u.outcome == evOK && history.WordOf(shared.v) != history.WordBlank {
+				if u.outcome == evOK && !shared.isOfResponse && history.WordOf(shared.v) != history.WordBlank {
 					r.warnOnce("amount "+name, r.rep.warnEitherWay, "the value of the %[1]s on line %[2]d is read as its "+
 						"amount, but it may be the new count; add op.%[1]s=%[3]s to the mapping if it is the amount, or "+
 						"op.%[1]s=%[4]s if it is the new count", name, shared.line, names.amount, names.newCount)
@@ -330,18 +331,10 @@ func (u *rule) returnsValue() bool {
 	return u.operation.kind.Finds() || returnsOldValue(u.operation.Name) || firstWord(u.f) == "select"
 }
 
-// showsMiss reports whether the output of a row with this cell for out= says that the key was absent or unchanged.
-func (u *rule) showsMiss(out cell) bool {
-	if u.returnsValue() {
-		return u.result(out).v == history.Null
-	}
-	return isRefusal(u.result(out).v)
-}
-
 // ownCell returns the cell for out= if it is about the output, and otherwise an empty one.
 func (u *rule) ownCell(out cell) cell {
 	isRange := u.isShared && u.f == "scan" && out.v.Kind() != history.KindArray
-	if (u.skipsOutput || isRange) && !out.isFinal {
+	if (u.skipsOutput || isRange) && !out.isFinal && !out.isOfResponse {
 		return cell{line: out.line, isFinal: u.inputMayBeResult && orNull(out.v) != history.Null}
 	}
 	return out

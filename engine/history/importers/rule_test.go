@@ -3,6 +3,9 @@ package importers
 import (
 	"strings"
 	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 func TestASharedCellThatMayBeEitherIsInDoubt(t *testing.T) {
@@ -105,6 +108,9 @@ func TestAResultWithoutAReturnTimeIsInDoubt(t *testing.T) {
 		{"a step that has read", "out=v", steps(`[["w","x",1],["r","y",0]]`), doubt},
 		{"a scan that has read", "out=v", steps(`[["scan",{},[]]]`), doubt},
 		{"a value beside a time that means never", "out=r,pending=-1", row("get", "", "7", "-1"), doubt},
+		{"a new count in the only column", "out=v,out.incr=v", row("incr", "77", "", ""), doubt},
+		{"a miss", "out=v,found=r", row("get", "", "false", ""), doubt},
+		{"not a zero beside an error", "out=v,error=r", row("get", "0", "reset", ""), "reset\n(end)"},
 		{"not a zero beside that time", "out=r,pending=-1", row("get", "", "0", "-1"), none},
 		{"not a word for an error", "out=r", row("get", "", "timeout", ""), none},
 		{"not a word for null", "out=r,nil=lost", row("get", "", "lost", ""), none},
@@ -126,8 +132,17 @@ func TestAMissBesideASuccessMustShowInTheResult(t *testing.T) {
 		{"a swap that found a zero", "outcome=st", row("swap", "1", "0"), doubt},
 		{"not a swap that found nothing", "outcome=st", row("swap", "1", "null"), none},
 		{"not a delete that says no", "outcome=st", row("delete", "", "false"), none},
+		{"not a delete of no row", "outcome=st", row("delete", "", "DELETE 0"), none},
 		{"not a read", "outcome=st", row("get", "", ""), none},
 		{"not if the error is the status", "outcome=err+st,missing=NoSuchKey", row("delete", "", ""), `= "not found" ok`},
+	})
+	events := func(call, end string) string {
+		return "c,ty,op,v,st,err,t\na,call," + call + ",,,0\na,end,," + end + ",1\n"
+	}
+	checkTableCases(t, "process=c,type=ty,f=op,in=v,out=v,error=err,outcome=st,time=t", []tableCase{
+		{"not an end that finds nothing", "unit=ns", events("get,", "null,ok,NoSuchKey"), none},
+		{"an end without a status", "unit=ns", events("put,1", ",,reset"), "line 3 has an error but no outcome"},
+		{"not a placeholder", "unit=ns", events("put,1", ",,-"), "\n(end)"},
 	})
 }
 
@@ -138,14 +153,33 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 	checkTableCases(t, "type=ty,pair=id,f=op,in=v", []tableCase{
 		{"a status", "time=t,outcome=st", pair("put,1,,", ",,timeout,"), "put(1) info @0"},
 		{"a status, if the request has one too", "time=t,outcome=st", pair("put,1,ok,", ",,timeout,"), "put(1) info @0"},
-		{"the request's status, if no response has one", "time=t,outcome=st", pair("put,1,fail,", ",,,"), "put(1) fail"},
-		{"the order that the user gave", "time=t,outcome=st+answer.n", pair("put,1,fail,", ",,ok,"), "put(1) fail"},
+		{"a status beside a column with the prefix", "time=t,outcome=answer.n+st", pair("put,1,,", ",,fail,"), "put(1) fail"},
+		{"the request's status, if its response has none", "time=t,outcome=st", pair("put,1,fail,", ",,,"), "put(1) fail"},
+		{"the order that the user gave", "time=t,outcome=st+answer.st", pair("put,1,fail,", ",,ok,"), "put(1) fail"},
 		{"an error", "time=t,error=st", pair("put,1,,", ",,reset,"), "has an error but no outcome"},
 		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
+		{"no echo of a write", "time=t,out=v", pair("put,0,,", ",0,,"), "put(0) ok @0..5\n(end)"},
+		{"an echo that may be a refusal", "time=t,out=v", pair("setnx,0,,", ",0,,"), "but it may be a refusal"},
+		{"a new count", "time=t,out=v", pair("incr,5,,", ",5,,"), "incr(5) = 5 ok @0..5\n(end)"},
+		{"a null", "time=t,out=v", pair("get,,,", ",null,,"), "get() = null ok"},
 		{"a result of one operation", "time=t,out.get=v", pair("get,,,", ",7,,"), "get() = 7 ok"},
 		{"a hint", "time=t,hint.rev=n", pair("put,1,,", ",,,9"), "rev=9"},
 		{"the request's hint, if both have one", "time=t,hint.rev=n", pair("put,1,,8", ",,,9"), "rev=8"},
 		{"one column for both times", "invoke=t,return=t", pair("put,1,,", ",,,"), "put(1) ok @0..5"},
 		{"positions for both", "invoke=(row),return=(row)", pair("put,1,,", ",,,"), "put(1) ok @1..2"},
 	})
+}
+
+func TestAmountsThatAreAllRepeatedAreInDoubt(t *testing.T) {
+	for mapping, lastCount := range map[string]string{"unit=ns": "8", "pair=c": "8", "unit=ms": "3", "pair=c,unit=ms": "3"} {
+		log := "c,ty,op,v,t\na,call,incr,5,0\na,end,incr,5,1\na,call,incr,3,2\na,end,incr," + lastCount + ",3\n"
+		_, report, err := load(log, Options{Map: "process=c,type=ty,f=op,in=v,out=v,time=t," + mapping})
+		if err != nil {
+			t.Fatal(err)
+		}
+		doubts := strings.Join(report.Doubts(remark.ColumnGuessed, spec.Violation).Texts(), "\n")
+		if strings.Contains(doubts, "each increment ends with its own amount") != (lastCount == "3") {
+			t.Errorf("with %s and the last count %s, the doubts are %q", mapping, lastCount, doubts)
+		}
+	}
 }

@@ -76,7 +76,6 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if err := m.settleJoins(src); err != nil {
 		return nil, err
 	}
-	m.settleResponseColumns(src)
 	if (o.Statements || o.Model == streamModel) && m.fitsStatements() && m.columns["txn"] == nil {
 		rows = unsureRows
 	}
@@ -178,6 +177,7 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 		}
 	}
 	r.warnOfWhatIsLeftOut()
+	r.doubtEchoedAmounts(h)
 	if isDate(r.clock.way) && !m.noClock {
 		history.CountFromFirstCall(h)
 	}
@@ -210,16 +210,6 @@ func (r *tableReader) warnOnce(topic string, warn func(string, ...any), format s
 		r.warned[topic] = true
 		warn(format, args...)
 	}
-}
-
-// warnOfErrorWithoutOutcome warns that a row counts as ok although it has an error.
-func (r *tableReader) warnOfErrorWithoutOutcome(line int32) {
-	advice := "map outcome="
-	if r.m.columnsFor("outcome", "") != nil {
-		advice = "write " + r.m.assignment("outcome") + "+" + r.m.joined("error") + ", and add the error to info="
-	}
-	r.warnOnce("error", r.rep.warnEitherWay, "line %d has an error but no outcome, so it counts as ok; if it may not "+
-		"have taken effect, %s", line, advice)
 }
 
 // assemble makes a history of the rows that were read.
@@ -292,7 +282,7 @@ func (r *tableReader) checkNames(names []string) error {
 	r.findValueColumns(names)
 	for _, fields := range r.fields {
 		for i, f := range fields {
-			if len(f.columns) == 1 {
+			if len(f.columns) == 1 && f.columns[0].side == requestOnly {
 				fields[i].plain = columnOf(names, f.columns[0].text)
 			}
 		}
@@ -586,12 +576,10 @@ func (r *tableReader) operation(row *tableRow) error {
 	if err := r.extras(row, &op); err != nil {
 		return err
 	}
-	if !u.hasOutcome && u.outcome == evOK && op.Error != "" && !u.saysNo() {
-		if r.txns != nil && op.F != "abort" && orNull(op.Out) == history.Null && !r.m.oneColumn() {
-			return r.fail(cell{line: int(row.line)}, "error", "this %s has an error, and neither a result nor an "+
-				"outcome; map a column with outcome= that says fail if it had no effect, or info if that is unknown", f)
-		}
-		r.warnOfErrorWithoutOutcome(row.line)
+	hasOnlyError := !u.hasOutcome && u.outcome == evOK && op.Error != "" && !u.saysNo() && orNull(op.Out) == history.Null
+	if hasOnlyError && r.txns != nil && op.F != "abort" && !r.m.oneColumn() {
+		return r.fail(cell{line: int(row.line)}, "error", "this %s has an error, and neither a result nor an "+
+			"outcome; map a column with outcome= that says fail if it had no effect, or info if that is unknown", f)
 	}
 	r.x.add(process, op, row.line)
 	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = u.outcome == evFail && history.IsConditional(f) && op.Error == ""

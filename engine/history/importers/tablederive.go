@@ -79,6 +79,7 @@ func (m *Mapping) completeDerived() {
 		m.columns["direction"] = m.columns["type"]
 		delete(m.columns, "type")
 		m.splitTimeOfPairs()
+		m.assignPairSides()
 	}
 	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" || m.words["skip"] != nil ||
 		m.word(anyOtherStatus, "ok", "fail", "info") != "" ||

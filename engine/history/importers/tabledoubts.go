@@ -1,10 +1,11 @@
 package importers
 
-// This file enforces the law of rule.go that no result is dropped. Each function compares the cells of one row with the
-// row's rule, and warns if some cell says more than the operation that the rule makes of the row.
+// This file enforces the laws of rule.go. It compares the cells of a row with the row's rule, and warns if some cell says
+// more than the operation that the rule makes of the row, or may mean something else.
 
 import (
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -18,7 +19,7 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 		u.doubt(out)
 	}
 	switch {
-	case u.hasOutcome && u.outcome == evOK && !u.saysNo():
+	case u.outcome == evOK && !u.saysNo():
 		r.doubtErrorBesideSuccess(row, u)
 	case !u.hasOutcome && u.outcome == evInfo:
 		r.doubtResultOfPending(row, u)
@@ -30,39 +31,74 @@ func IsError(v history.Value) bool {
 	return !history.SaysNoError(v) && v != history.String("-") && v != history.Int(0)
 }
 
-// doubtErrorBesideSuccess warns of a row whose status says that it succeeded, although it has an error which neither the
-// mapping nor its output explains. A status is often set before the reply has arrived.
+// doubtErrorBesideSuccess warns of a row that counts as a success, although it has an error which neither the mapping nor
+// its output explains. A status is often set before the reply has arrived.
 func (r *tableReader) doubtErrorBesideSuccess(row *tableRow, u *rule) {
-	if u.kind.errorSaysMissing {
-		if out, _ := r.get(row, "out"); u.showsMiss(out) { // a bad cell is reported when the output is read
-			return
-		}
+	if u.kind.errorSaysMissing && r.showsMiss(row, u) {
+		return
 	}
 	for _, errorColumn := range r.m.columns["error"] {
 		message, _ := r.combine(row, "error", []column{errorColumn}) // a bad cell is reported with the message
-		if IsError(message.v) && message.text != u.kind.status && r.m.word(message.text, "ok") == "" {
+		switch {
+		case !IsError(message.v), message.text == u.kind.status, r.m.word(message.text, "ok") != "" && u.hasOutcome:
+		case u.hasOutcome:
 			r.warnOnce("error beside a success", r.rep.warnEitherWay, "line %d counts as ok, but it has an error; put %s+ "+
 				"before the columns of outcome=, and add the error to info= if the call may not have taken effect, or to "+
 				"missing= if the key was absent. If the error does not matter, drop that column from error=",
 				row.line, errorColumn.text)
+		default:
+			r.warnOfErrorWithoutOutcome(row.line)
 		}
 	}
+}
+
+// warnOfErrorWithoutOutcome warns that a row counts as ok although it has an error.
+func (r *tableReader) warnOfErrorWithoutOutcome(line int32) {
+	advice := "map outcome="
+	if r.m.columnsFor("outcome", "") != nil {
+		advice = "write " + r.m.assignment("outcome") + "+" + r.m.joined("error") + ", and add the error to info="
+	}
+	r.warnOnce("error", r.rep.warnEitherWay, "line %d has an error but no outcome, so it counts as ok; if it may not "+
+		"have taken effect, %s", line, advice)
+}
+
+// showsMiss reports whether the output of a row says that the key was absent or unchanged.
+func (r *tableReader) showsMiss(row *tableRow, u *rule) bool {
+	out, _ := r.resultCell(row, u) // a bad cell is reported when the output is read
+	out = u.result(out)
+	if u.returnsValue() {
+		return out.v == history.Null
+	}
+	// An event that ends a read need not name its operation.
+	return saysUnchanged(out) || u.f == "" && out.v == history.Null
+}
+
+// saysUnchanged reports whether a result is a refusal, or a command tag such as DELETE 0.
+func saysUnchanged(out cell) bool {
+	tag, isTag := parseCommandTag(out.v)
+	return isRefusal(out.v) || isTag && tag.rows == 0
 }
 
 // doubtResultOfPending warns of a row that has a result, although it lacks both a status and a return time. Such a row is
 // pending, so that nothing checks its result.
 func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
-	out, _ := r.get(row, "out") // a cell that cannot be read has text, and so counts as a result
-	out = u.ownCell(out)
-	word := history.WordOf(out.v)
-	// A program that prints a struct has a placeholder for the time, and zero values in its other fields.
+	// A bad cell has text, and so counts as filled.
+	out, _ := r.get(row, "out")
+	found, _ := r.get(row, "found")
+	message, _ := r.get(row, "error")
 	returned, _ := r.get(row, r.timeName())
-	isZeroOfStruct := returned.text != "" && (isZero(out.v) || out.v == history.False)
-	switch {
-	case word == history.WordBlank, word == history.WordNull, out.v == history.String("-"), isZeroOfStruct:
+	out = u.ownCell(out)
+	if r.onlyReads(u.f) && saysNothing(out) && found.text != "" {
+		out = found
+	}
+	// A program that prints a struct has zero values for the fields that it did not set. They are no result if the row says
+	// that no answer came, by an error or by a placeholder for the time.
+	isUnsetField := (isZero(out.v) || out.v == history.False) && (returned.text != "" || IsError(message.v))
+	switch word := history.WordOf(out.v); {
+	case word == history.WordBlank, word == history.WordNull, out.v == history.String("-"), isUnsetField:
 	case word == history.WordError, word == history.WordTimeout:
 	case out.isSteps() && !hasReadValue(out.v) && r.repeatsInput(row, out):
-	case !out.isSteps() && u.outputIsInInput:
+	case !out.isSteps() && u.readsOutAsInput && !out.isOfResponse:
 	default:
 		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
 			"its result %s is not checked; log that time, or leave the result empty if the call got no answer",
@@ -121,8 +157,7 @@ func (r *tableReader) doubtValueOfMiss(out cell) {
 // doubtResultOfRefusal warns if the status of a row is an answer, and the cell of its output gives another. Only one of
 // the two can be checked.
 func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
-	tag, isTag := parseCommandTag(out.v)
-	saysNo := isRefusal(out.v) || isTag && tag.rows == 0 || r.m.meaningOf(out.text) != ""
+	saysNo := saysUnchanged(out) || r.m.meaningOf(out.text) != ""
 	saysYes := history.ResultOf(out.v) == history.ResultSucceeded
 	agrees := out.text == u.kind.status || u.saysNo() && saysNo || !u.saysNo() && saysYes
 	// A cell that takes the place of the status is checked, even if it is 0.
@@ -139,5 +174,31 @@ func (r *tableReader) doubtEcho(result history.Value, line int32) {
 	if isRefusal(result) {
 		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
 			"refusal; log results in a column of their own", result.Text(), line)
+	}
+}
+
+// doubtEchoedAmounts is for a table in which a call and its end have a row each, and one column for their values. It warns
+// if every increment ends with its own amount, which is then more likely to be an echo than the new count.
+func (r *tableReader) doubtEchoedAmounts(h *history.Raw) {
+	hasTwoRows := r.x == nil || r.m.columns["pair"] != nil
+	if !hasTwoRows || r.m.joined("in") != r.m.joined("out") {
+		return
+	}
+	echoes := 0
+	for i := range h.Len() {
+		if h.Out(i).Kind() != history.KindInt || h.In(i).Kind() != history.KindInt {
+			continue
+		}
+		if _, isIncrement := amountNames[strings.TrimSuffix(r.operationNamed(h.F(i)).squeezed, "by")]; !isIncrement {
+			continue
+		}
+		if h.Out(i) != h.In(i) {
+			return
+		}
+		echoes++
+	}
+	if echoes > 1 {
+		r.rep.warnMayAccuse("each increment ends with its own amount, which is taken for the new count; if it is only " +
+			"repeated, map the results of the other operations alone, as in out.get= in place of out=")
 	}
 }

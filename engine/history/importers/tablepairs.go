@@ -5,6 +5,7 @@ package importers
 // one row for a whole transaction, which steps= splits into one row for each statement.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,11 +23,13 @@ const positionColumn = "(row)"
 // splitTimeOfPairs makes one column of times the call time of a request and the return time of its response. As the only
 // time of the joined row, it would show no real time.
 func (m *Mapping) splitTimeOfPairs() {
-	if m.columns["return"] != nil && m.joined("return") == m.joined("invoke") {
-		m.columns["return"] = algo.Map(m.columns["return"], column.inAnswer)
-	}
 	time := m.columns["time"]
-	if time == nil || m.columns["invoke"] != nil || m.columns["return"] != nil || m.columns["took"] != nil {
+	switch invoke := m.columns["invoke"]; {
+	case m.columns["took"] != nil:
+		return
+	case time == nil && invoke != nil && m.joined("invoke") == m.joined("return"):
+		time = invoke
+	case time == nil, invoke != nil, m.columns["return"] != nil:
 		return
 	}
 	if _, isOfResponse := time[0].ofAnswer(); isOfResponse {
@@ -41,60 +44,47 @@ func (m *Mapping) splitTimeOfPairs() {
 	}
 }
 
-// Only a response can tell a result. A hint, a node or a version may come from either row.
-var (
-	resultNames = []string{"out", "outcome", "error", "found", "return", "took"}
-	eitherNames = []string{"hint", "node", "version"}
+// pairSide says in which row of a pair a column without answerPrefix is looked up.
+type pairSide uint8
+
+const (
+	requestOnly pairSide = iota
+	requestFirst
+	responseFirst
 )
 
-// settleResponseColumns adds answerPrefix to each column of a result that some response fills, and to each column of
-// eitherNames that only responses fill. To look for such a cell in the request would drop it.
-func (m *Mapping) settleResponseColumns(src *source) {
-	if m.columns["pair"] == nil {
-		return
-	}
-	hasPrefix := func(c column) bool {
-		_, isOfResponse := c.ofAnswer()
-		return isOfResponse
-	}
+// pairSides has the names whose cells a response may supply. To look for them only in the request would drop them.
+var pairSides = map[string]pairSide{
+	"out": responseFirst, "outcome": responseFirst, "error": responseFirst, "found": responseFirst,
+	"return": responseFirst, "took": responseFirst,
+	"hint": requestFirst, "node": requestFirst, "version": requestFirst, "receipt": requestFirst,
+}
+
+// assignPairSides gives each column the side of its name.
+func (m *Mapping) assignPairSides() {
 	for name, columns := range m.columns {
 		base, _, _ := strings.Cut(name, ".")
-		isResult := slices.Contains(resultNames, base)
-		// With the prefix on one column, the user has said that the others are those of the request.
-		isSettled := slices.ContainsFunc(columns, hasPrefix) || slices.Contains(m.onlyByOperation, name)
-		if isSettled || !isResult && !slices.Contains(eitherNames, base) {
-			continue
-		}
 		m.columns[name] = algo.Map(columns, func(c column) column {
-			if m.isFilled(src, c, false) && (isResult || !m.isFilled(src, c, true)) {
-				return c.inAnswer()
+			// In c+answer.c, the first can only be that of the request.
+			if !slices.ContainsFunc(columns, func(other column) bool { return other.text == c.inAnswer().text }) {
+				c.side = pairSides[base]
 			}
 			return c
 		})
 	}
 }
 
-// isFilled reports whether some request fills a column, or without inRequest, some response.
-func (m *Mapping) isFilled(src *source, c column, inRequest bool) bool {
-	direction := m.columns["direction"][0]
-	isHeader := func(names []string) error {
-		if direction.indexIn(names) < 0 {
-			return errNoHeader
-		}
-		return nil
+// findInPair is find for a request that has a response, and for a column that either may fill.
+func (r *tableRow) findInPair(c column) (cell, error) {
+	side := c.side
+	c.side = requestOnly
+	asked, requestErr := r.find(c)
+	answered, responseErr := r.answer.find(c)
+	if answered.v == history.Absent || side == requestFirst && orNull(asked.v) != history.Null {
+		return asked, cmp.Or(requestErr, responseErr)
 	}
-	isFilled := false
-	_ = src.rows(isHeader, func(row *tableRow) error { // any error is reported when the table is read
-		rowType, _ := row.find(direction)
-		isRequest := m.word(rowType.text, "start") != ""
-		isMessage := m.word(rowType.text, "skip") != ""
-		if found, _ := row.find(c); found.text != "" && isRequest == inRequest && !isMessage {
-			isFilled = true
-			return errEnough
-		}
-		return nil
-	})
-	return isFilled
+	answered.isOfResponse = true
+	return answered, responseErr
 }
 
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.

@@ -53,6 +53,8 @@ type cell struct {
 	line, col int    // col is 0 where the row has no such column
 	there     bool   // the row has it, and all of a path
 	isFinal   bool   // it was derived as the input or the output, so the rule of its row does not apply to it
+	// isOfResponse says that a column which a request and its response share was taken from the response.
+	isOfResponse bool
 }
 
 // rows calls visit with each row of a CSV table that has a header line, or with
@@ -277,7 +279,9 @@ func (s *source) noColumn(column string, names []string) error {
 }
 
 // cell returns the value of a column by its name.
-func (r *tableRow) cell(name string) (cell, error) { return r.find(column{name, []string{name}}) }
+func (r *tableRow) cell(name string) (cell, error) {
+	return r.find(column{text: name, parts: []string{name}})
+}
 
 // find returns the value of a column, or of a path into one; Absent where it is
 // empty. A name with dots is one name where the row has it. It fails on text that
@@ -286,6 +290,9 @@ func (r *tableRow) find(c column) (cell, error) {
 	if r.answer != nil {
 		if own, isOfAnswer := c.ofAnswer(); isOfAnswer {
 			return r.answer.find(own)
+		}
+		if c.side != requestOnly {
+			return r.findInPair(c)
 		}
 	}
 	end := len(c.text) // of the first n parts

@@ -31,8 +31,16 @@ func (r *tableReader) input(u *rule, c cell) history.Value {
 // found nothing.
 func (r *tableReader) resultCell(row *tableRow, u *rule) (cell, error) {
 	out, err := r.get(row, "out")
-	out = u.ownCell(out)
 	kind := u.operation.kind
+	// A response may repeat the input of a write, in the same column. As with events, that is no result.
+	mayBeRefused := kind.IsConditional() || u.operation.succeedsByEcho()
+	if u.skipsOutput && out.isOfResponse && (mayBeRefused || kind.ReturnsNoValue()) && r.repeatsInput(row, out) {
+		if mayBeRefused && !u.saysNo() {
+			r.doubtEcho(out.v, int32(out.line))
+		}
+		out.isOfResponse = false
+	}
+	out = u.ownCell(out)
 	if err != nil || r.m.columns["found"] == nil {
 		return out, err
 	}

@@ -14,6 +14,9 @@ import (
 // AnswerAdvice ends the message about a result that the model does not understand.
 const AnswerAdvice = "; --answer can say what a result means"
 
+// renamedAdvice follows the advice to rename an operation. A model does not know what the file calls that operation.
+const renamedAdvice = ". If --map already renames this operation, put the new name there instead"
+
 // returningOldValue names, for an update that returns nothing, the one that returns what it replaced.
 var returningOldValue = map[string]string{"put": "swap", "delete": "get-and-delete"}
 
@@ -32,10 +35,11 @@ func (b *Binder) resultAdvice(o *Decoder, f string, in, out history.Value) strin
 	switch {
 	case sum != nil && IsInt(out) && fits(sum, out):
 		return fmt.Sprintf("; if that is the new value, pass --map %s, and if it is the old one, --map %s; "+
-			"otherwise --answer can say what it means", reading.Renaming(f, sum.F), reading.Renaming(f, otherCount[sum.F]))
+			"otherwise --answer can say what it means", reading.Renaming(f, sum.F), reading.Renaming(f, otherCount[sum.F])) +
+			renamedAdvice
 	case exchange != nil && b.storedValues()[out]:
 		return fmt.Sprintf("; if that is the old value, pass --map %s; otherwise --answer can say what it means",
-			reading.Renaming(f, exchange.F))
+			reading.Renaming(f, exchange.F)) + renamedAdvice
 	case isWhole && fits(o, integer):
 		return fmt.Sprintf("; to read it as %s, pass --numeric equal", whole)
 	case reading.AsNumber(out) != out && fits(o, reading.AsNumber(out)):

@@ -264,7 +264,7 @@ func (d *Draft) rolesFor(column string, value history.Value, operations []string
 	case isNumeric:
 		mayFit = append(mayFit, "txn", "pair", "invoke", "return", "took", "time")
 	case strings.Contains(text, " "), value.Kind() == history.KindArray:
-		mayFit = append(mayFit, "statement", "error")
+		mayFit = append(mayFit, "statement", "error", "type")
 	default:
 		mayFit = append(mayFit, "txn", "pair", "type")
 	}

@@ -83,8 +83,12 @@ func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
 		q.about = "an empty status"
 	}
 	q.about = phrase.JoinNonEmpty(" of ", q.about, example(d.operationOf(rows[0]))) + " on " + d.place(rows[0])
-	// The answer holds for all operations, and one that suits a read may be wrong for a write.
-	if i := slices.IndexFunc(rows, func(r importers.SampleRow) bool { return !d.onlyReads(r) }); i > 0 {
+	// The answer holds for all operations, and one that suits a read may be wrong for a write, or for a dequeue.
+	mayChangeState := func(r importers.SampleRow) bool {
+		f := d.mapping.Operation(d.operationOf(r))
+		return opname.KindOf(f) != opname.Read && f != "select"
+	}
+	if i := slices.IndexFunc(rows, mayChangeState); i > 0 {
 		q.about += ", and of " + cmp.Or(example(d.operationOf(rows[i])), "another row") + " on " + d.place(rows[i])
 	}
 	if status == "" && d.isOpen("type") && d.openColumns != nil {
@@ -93,7 +97,7 @@ func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
 	switch {
 	case d.mapping.Has("type"):
 		q.answers = slices.Concat([]string{"start", "end"}, q.answers)
-	case algo.All(rows, d.onlyReads): // to call it unknown would leave a miss unchecked
+	case !slices.ContainsFunc(rows, mayChangeState): // to call it unknown would leave a miss unchecked
 		q.about += ", which only reads have"
 		q.answers = []string{"ok", "missing", "fail"}
 	}

@@ -320,8 +320,8 @@
 
 - rule: A zero without a return time is a result, unless the row has a placeholder for that time.
   file: tabledoubts.go
-  old: 'returned.text != "" && '
-  new: 'returned.line >= 0 && '
+  old: 'returned.text != "" || '
+  new: 'returned.line >= 0 || '
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
 - rule: A step that has read something is a result.
@@ -338,14 +338,14 @@
 
 - rule: An error beside a success is in doubt.
   file: tabledoubts.go
-  old: 'case u.hasOutcome && u.outcome == evOK && !u.saysNo():'
+  old: 'case u.outcome == evOK && !u.saysNo():'
   new: 'case false:'
   test: TestAMissBesideASuccessMustShowInTheResult
 
 - rule: A miss beside a success is in doubt unless the result shows it.
-  file: rule.go
-  old: 'return isRefusal(u.result(out).v)'
-  new: 'return true'
+  file: tabledoubts.go
+  old: ' && r.showsMiss(row, u)'
+  new: ''
   test: TestAMissBesideASuccessMustShowInTheResult
 
 - rule: A value beside a miss is in doubt.
@@ -356,19 +356,19 @@
 
 - rule: A result is read in the response, even if the request fills its column too.
   file: tablepairs.go
-  old: '(isResult || !m.isFilled(src, c, true))'
-  new: '!m.isFilled(src, c, true)'
+  old: '"outcome": responseFirst'
+  new: '"outcome": requestFirst'
   test: TestAResponseSuppliesTheResultOfItsRequest
 
 - rule: A hint that both a request and its response have is that of the request.
   file: tablepairs.go
-  old: '(isResult || !m.isFilled(src, c, true))'
-  new: 'true'
+  old: '"hint": requestFirst'
+  new: '"hint": responseFirst'
   test: TestAResponseSuppliesTheResultOfItsRequest
 
 - rule: One column for both times of a pair gives real time.
   file: tablepairs.go
-  old: 'm.joined("return") == m.joined("invoke")'
+  old: 'm.joined("invoke") == m.joined("return")'
   new: 'false'
   test: TestAResponseSuppliesTheResultOfItsRequest
 
