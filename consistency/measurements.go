@@ -80,6 +80,9 @@ type (
 // Measured is the Sight of an Age that is known.
 const Measured = measure.Measured
 
+// Unsettled is the Sight of a read that looks stale or wrong, but may have seen an update that does not say what it leaves.
+const Unsettled = measure.Unsettled
+
 // MeasureStaleness counts the ages that [ReadAges] finds. It uses only the options OnlyKey and
 // Oracles. It fails if the model does not say which operations are reads, or which write a read saw.
 func MeasureStaleness(ctx context.Context, s *spec.Subject, o Options) (m *Staleness, err error) {

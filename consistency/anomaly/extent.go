@@ -55,6 +55,9 @@ type Extent struct {
 	// LaterReads counts the measured reads at Nodes that were called after Last had returned. It is nil unless all
 	// reads were measured.
 	LaterReads *int `json:"later_reads,omitempty"`
+	// LaterUnmeasured counts the other reads at Nodes after Last. They look stale, but may have seen an update that does
+	// not say what it leaves.
+	LaterUnmeasured int `json:"later_unmeasured,omitempty"`
 
 	_ struct{}
 }
@@ -119,9 +122,14 @@ func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
 	extent.LaterReads = new(0)
 	served := algo.SetOf(stale, func(op Op) string { return op.Node })
 	for x := range int32(v.N) {
-		isMeasured := reads.Ages[x].Sight == consistency.Measured // a refused compare-and-set, for one, is not
-		if isMeasured && v.Invoke[x] > extent.Last.End() && served[v.NodeName[v.Node[x]]] {
+		if v.Invoke[x] <= extent.Last.End() || !served[v.NodeName[v.Node[x]]] {
+			continue
+		}
+		switch reads.Ages[x].Sight { // a refused compare-and-set, for one, is neither of these
+		case consistency.Measured:
 			*extent.LaterReads++
+		case consistency.Unsettled:
+			extent.LaterUnmeasured++
 		}
 	}
 	return extent

@@ -320,6 +320,9 @@ func (w extentWords) ending() string {
 	}
 	switch {
 	case w.LaterReads == nil:
+	case w.LaterUnmeasured > 0:
+		list = append(list, fmt.Sprintf("After that, %s served %s, of which Pinyon could not measure %s, so nothing shows "+
+			"that the anomaly ended.", who, counted(*w.LaterReads+w.LaterUnmeasured, "read", "reads"), number(w.LaterUnmeasured)))
 	case *w.LaterReads == 0:
 		list = append(list, "After that, "+who+" served no read, so nothing shows that the anomaly ended.")
 	case w.Complete:

@@ -76,21 +76,25 @@ func TestAnAnomalyThatBeganAfterAFaultDidNotOutlastIt(t *testing.T) {
 	}
 }
 
-func TestARefusedSwapDoesNotShowThatStaleReadsEnded(t *testing.T) {
-	text := `{"pinyon":"history","version":1,"model":"kv"}` + "\n"
-	for i, fields := range []string{
-		`"f":"put","in":1`, `"f":"put","in":2`, `"f":"get","out":1`, `"f":"get","out":1`,
-		`"f":"cas","in":[2,7],"out":false`,
+func TestUnmeasuredReadsDoNotShowThatStaleReadsEnded(t *testing.T) {
+	staleReads := []string{`"f":"put","in":1`, `"f":"put","in":2`, `"f":"get","out":1`, `"f":"get","out":1`}
+	for want, later := range map[string][]string{
+		"served no read, so nothing shows that the anomaly ended": {`"f":"cas","in":[2,7],"out":false`},
+		"served 2 reads, of which Pinyon could not measure 1, so nothing shows that the anomaly ended": {
+			`"f":"get","out":2`, `"f":"add","in":5,"out":7`, `"f":"put","in":3`, `"f":"get","out":2`,
+		},
 	} {
-		text += fmt.Sprintf(`{"process":0,"key":"a",%s,"outcome":"ok","invoke":%d,"return":%d}`+"\n", fields, 10*i, 10*i+5)
-	}
-	h, err := history.ParseNative(t.Context(), "h.jsonl", text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := textOf(t, must(t)(pipeline.Raw(t.Context(), h, pipeline.Options{})))
-	if !strings.Contains(got, "nothing shows that the anomaly ended") {
-		t.Errorf("want no sign of an end, got\n%s", got)
+		text := `{"pinyon":"history","version":1,"model":"kv"}` + "\n"
+		for i, fields := range slices.Concat(staleReads, later) {
+			text += fmt.Sprintf(`{"process":0,"key":"a",%s,"outcome":"ok","invoke":%d,"return":%d}`+"\n", fields, 10*i, 10*i+5)
+		}
+		h, err := history.ParseNative(t.Context(), "h.jsonl", text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := textOf(t, must(t)(pipeline.Raw(t.Context(), h, pipeline.Options{}))); !strings.Contains(got, want) {
+			t.Errorf("want %q, got\n%s", want, got)
+		}
 	}
 }
 
