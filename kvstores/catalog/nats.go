@@ -49,7 +49,7 @@ var NATS = Register(Store{
 				Server:  true,
 				Default: "default",
 				Values:  []string{"default", "always"},
-				Doc:     "the server's sync_interval, by default two minutes; always needs NATS 2.10",
+				Doc:     "the server's sync_interval, by default two minutes; always needs NATS 2.10.23",
 				Vary:    []string{"default", "always"},
 			},
 			writableOption,

@@ -31,6 +31,8 @@ type store struct {
 	dirs     sync.Map // maps the name of each node that the adapter has started to its data directory
 	presence presence // of the stream
 
+	acknowledged lastSequences // of the sends of the workload stream
+
 	snapshotting sync.Mutex // held by the action snapshot; it guards lastSnapshot
 	lastSnapshot time.Time  // when that action last came to its end
 

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -65,6 +66,28 @@ func (s *store) createConsumer(ctx context.Context, js jetstream.JetStream, key 
 	return err
 }
 
+// lastSequences has, by key, the highest sequence number that has been noted.
+type lastSequences struct {
+	mu    sync.Mutex
+	byKey map[string]uint64
+}
+
+func (l *lastSequences) raise(key string, sequence uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.byKey == nil {
+		l.byKey = map[string]uint64{}
+	}
+	l.byKey[key] = max(l.byKey[key], sequence)
+}
+
+// of returns 0 for a key of which nothing has been noted.
+func (l *lastSequences) of(key string) uint64 {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.byKey[key]
+}
+
 // streamClient is a client of the workload stream or queue.
 type streamClient struct {
 	client
@@ -94,6 +117,7 @@ func (c *streamClient) Do(ctx context.Context, op adapter.Op) (r adapter.Result)
 		}
 		r = adapter.OK(nil, nil)
 		if op.F == "send" {
+			c.store.acknowledged.raise(op.Key, sequence)
 			r.Out = sequence
 		}
 	case "poll", "drain":
@@ -125,21 +149,23 @@ func (c *streamClient) publish(ctx context.Context, key string, data []byte) (ui
 // still holds without removing it, and so can be repeated.
 //
 // A deposed leader may answer, and report the end too early. So when a final read gets to the end, it writes a
-// marker there (to KEY.mark), and fails unless it then reads past the marker. A stream that has vanished
-// has no more records.
+// marker there (to KEY.mark), and fails unless it then reads past the marker. So does a poll that finds nothing although
+// a record was acknowledged, since it would show that record to be lost. A stream that has vanished has no more records.
 func (c *streamClient) read(ctx context.Context, op adapter.Op) adapter.Result {
 	// from is the next sequence number to read. marker is that of this read's marker, or 0 before it is written.
 	var from, marker uint64
 	_ = json.Unmarshal(op.In, &from) // a drain has no input
+	isRecordDue := c.store.acknowledged.of(op.Key) >= max(from, 1)
 	out := []any{}
 	for op.F == "drain" || len(out) < pollLimit {
 		m, err := c.next(ctx, op.Key, from)
 		atEnd := errors.Is(err, jetstream.ErrMsgNotFound)
 		vanished := c.store.presence.note(err, time.Now())
+		needsMarker := c.final || isRecordDue && len(out) == 0
 		switch {
 		case vanished && c.final:
 			return adapter.OK(out, nil)
-		case err != nil && op.F == "poll" && len(out) > 0, atEnd && (!c.final || marker > 0 && from > marker):
+		case err != nil && op.F == "poll" && len(out) > 0, atEnd && (!needsMarker || marker > 0 && from > marker):
 			// A poll keeps what it has read before an error, and the end counts unless a marker is still due.
 			return adapter.OK(out, nil)
 		case atEnd && marker == 0:

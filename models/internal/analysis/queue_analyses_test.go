@@ -96,7 +96,7 @@ func (m *mailbox) invents(failedToo bool) bool {
 func (m *mailbox) endsFor(v int, redelivers, manual bool) (ends []int, owed bool) {
 	drains := m.all("drain", m.ok)
 	empties := m.all("dequeue", func(i int) bool {
-		goesOn := slices.Concat(m.all("drain", m.pending), m.all("dequeue", func(j int) bool { return m.ok(j) && len(m.about[j]) > 0 }))
+		goesOn := slices.Concat(m.all("drain", m.pending), m.all("drain", m.failed), m.all("dequeue", func(j int) bool { return m.ok(j) && len(m.about[j]) > 0 }))
 		return m.ok(i) && len(m.about[i]) == 0 && !someOf(goesOn, func(j int) bool { return m.before(i, j) })
 	})
 	for k, list := range [][]int{drains, empties} {

@@ -23,8 +23,8 @@ type removals struct {
 	when      when
 	drains    []int       // those with a known result
 	allDrains lastReturns // the same operations
-	// empties are the empty dequeues after which no dequeue returned an element and no pending drain began. Earlier
-	// ones show nothing, since a queue may come up empty while it has elements.
+	// empties are the empty dequeues after which no dequeue returned an element, and no drain began that failed or
+	// is pending. Earlier ones show nothing, since a queue may come up empty while it has elements.
 	empties []int
 	// The operations whose result is not known: each of pendingSingles may have taken one element, and each of
 	// pendingBatches any number.
@@ -40,6 +40,8 @@ func newRemovals(b *object[decode.ElementIn, dequeued]) *removals {
 		op := &b.Ops[i]
 		isDrain := op.In.F == "drain"
 		switch {
+		case isDrain && op.Outcome == history.Fail: // the test had not come to its end before this
+			activity.add(i, i)
 		case !isDrain && op.In.F != "dequeue", op.Outcome == history.Fail:
 		case !b.known(i) && (isDrain || hasBatches):
 			t.pendingBatches = append(t.pendingBatches, i)

@@ -348,3 +348,9 @@
   old: 'return last.tag, true'
   new: 'return last.tag, false'
   test: TestPlantedScans
+
+- rule: An empty dequeue before a failed drain does not show a loss.
+  file: queue_loss.go
+  old: 'case isDrain && op.Outcome == history.Fail:'
+  new: 'case false:'
+  test: TestRedeliveryReference
