@@ -149,8 +149,13 @@ func (m *mailbox) loses(redelivers bool, more func(v int) []int) bool {
 	manual := m.all("ack", telling) != nil || m.all("nack", telling) != nil
 	var missing [][]int
 	for v := range m.ops {
-		if ends, owed := m.endsFor(v, redelivers, manual); owed {
-			missing = append(missing, append(ends, more(v)...))
+		ends, owed := m.endsFor(v, redelivers, manual)
+		if !owed {
+			continue
+		}
+		ends = append(ends, more(v)...)
+		if mayBeQueued := len(ends) == 0 && m.all("drain", m.failed) != nil; !mayBeQueued {
+			missing = append(missing, ends)
 		}
 	}
 	return !m.explained(missing, slices.Concat(m.all("dequeue", m.pending), m.all("drain", m.pending)), manual)

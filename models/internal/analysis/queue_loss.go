@@ -23,6 +23,8 @@ type removals struct {
 	when      when
 	drains    []int       // those with a known result
 	allDrains lastReturns // the same operations
+	// hasFailedDrain says that the queue was meant to be drained, and that at least one attempt failed.
+	hasFailedDrain bool
 	// empties are the empty dequeues after which no dequeue returned an element, and no drain began that failed or
 	// is pending. Earlier ones show nothing, since a queue may come up empty while it has elements.
 	empties []int
@@ -42,6 +44,7 @@ func newRemovals(b *object[decode.ElementIn, dequeued]) *removals {
 		switch {
 		case isDrain && op.Outcome == history.Fail: // the test had not come to its end before this
 			activity.add(i, i)
+			t.hasFailedDrain = true
 		case !isDrain && op.In.F != "dequeue", op.Outcome == history.Fail:
 		case !b.known(i) && (isDrain || hasBatches):
 			t.pendingBatches = append(t.pendingBatches, i)

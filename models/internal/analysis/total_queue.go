@@ -169,7 +169,9 @@ func queueLost(b *object[decode.ElementIn, dequeued], f *flow, t *removals, fifo
 		if out := fifo.first(ins); len(outs) == 0 && out != noIndex && (d.end == noIndex || b.when.ReturnTime(out) < b.when.ReturnTime(d.end)) {
 			d.end = out
 		}
-		if d.n > 0 && d.end == noIndex && len(t.drains) > 0 {
+		// Without any drain, the dequeues are taken to have emptied the queue.
+		wasDrainTried := len(t.drains) > 0 || t.hasFailedDrain
+		if d.n > 0 && d.end == noIndex && wasDrainTried {
 			b.settle(spec.Unknown, reasonMayBeQueued)
 		} else if d.n > 0 {
 			debts = append(debts, d)
