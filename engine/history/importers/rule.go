@@ -42,6 +42,8 @@ type rule struct {
 	outcome kind // evOK, evFail or evInfo
 	// hasOutcome says that a word of the row gives the outcome, and isUnmapped that the row has a status which does not.
 	hasOutcome, isUnmapped bool
+	// outcomeOfStatus is "ok", "fail", "info" or "", even if the type of an event outranks it.
+	outcomeOfStatus string
 	// meaning is the name under which the status is an answer of the store: accepted, refused or missing. It is "" for
 	// a status that gives only the outcome.
 	meaning string
@@ -54,8 +56,9 @@ type rule struct {
 	isShared bool
 	// skipsInput and skipsOutput say that the cell for in= or out= holds something else in these rows.
 	skipsInput, skipsOutput bool
-	// readsOutAsInput says that the cells for out= are part of the input, and so are not lost if the row has no output.
-	readsOutAsInput bool
+	// inputIsInOut says that some columns for out= hold the input. resultColumns are then the others.
+	inputIsInOut  bool
+	resultColumns []column
 	// inputMayBeResult says that a filled input outranks the status, as it may be a command tag such as DELETE 0.
 	inputMayBeResult bool
 	source           outputSource
@@ -119,6 +122,7 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	case kind.status != "" || r.m.columnsFor("outcome", opName(kind.name)) != nil:
 		status, outcome = r.m.listedStatus(kind)
 	}
+	u.outcomeOfStatus = outcome
 	if outcome == "ok" {
 		u.acknowledgment = status
 	}
@@ -138,8 +142,9 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	r.divideSharedCell(u)
 	name := opName(kind.name)
 	takesInput := !u.skipsInput && !r.takesNoInput(u.operation) && !isScan(u.f) && firstWord(u.f) != "select"
-	isInput := func(column string) bool { return slices.Contains(r.m.Columns("in", name), column) }
-	u.readsOutAsInput = takesInput && algo.All(r.m.Columns("out", name), isInput)
+	out := r.m.columnsFor("out", name)
+	u.resultColumns = algo.Filter(out, func(c column) bool { return !slices.Contains(r.m.Columns("in", name), c.text) })
+	u.inputIsInOut = takesInput && len(u.resultColumns) < len(out)
 	switch {
 	case r.m.meaningOf(status) != "":
 		r.takeAnswer(u, status)

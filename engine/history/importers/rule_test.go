@@ -116,6 +116,8 @@ func TestAResultWithoutAReturnTimeIsInDoubt(t *testing.T) {
 		{"not a word for null", "out=r,nil=lost", row("get", "", "lost", ""), none},
 		{"not an input in the only column", "out=v", row("put", "7", "", ""), none},
 		{"not a part of the input", "in.cas=v+r,out=r", row("cas", "6", "7", ""), none},
+		{"not an input beside an empty result", "out=r+v", row("put", "7", "", ""), none},
+		{"a result beside an input", "out=r+v", row("put", "7", "3", ""), doubt},
 		{"not steps that have yet to read", "out=v", steps(`[["w","x",1],["r","y",null]]`), none},
 	})
 }
@@ -160,6 +162,10 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
 		{"no echo of a write", "time=t,out=v", pair("put,0,,", ",0,,"), "put(0) ok @0..5\n(end)"},
 		{"an echo that may be a refusal", "time=t,out=v", pair("setnx,0,,", ",0,,"), "but it may be a refusal"},
+		{"a null that may be a refusal", "time=t,out=v", pair("setnx,1,,", ",null,,"), "but it may be a refusal"},
+		{"no filler of a write", "time=t,out=v", pair("put,1,,", ",0,,"), "put(1) ok @0..5\n(end)"},
+		{"no echo of a new value", "time=t,out=v,if=n", pair("put,2,,1", ",2,,"), "cas([1,2]) ok @0..5\n(end)"},
+		{"the count of a delete", "time=t,out=v", pair("delete,,,", ",0,,"), "delete() = 0 ok"},
 		{"a new count", "time=t,out=v", pair("incr,5,,", ",5,,"), "incr(5) = 5 ok @0..5\n(end)"},
 		{"a null", "time=t,out=v", pair("get,,,", ",null,,"), "get() = null ok"},
 		{"a result of one operation", "time=t,out.get=v", pair("get,,,", ",7,,"), "get() = 7 ok"},
@@ -182,4 +188,27 @@ func TestAmountsThatAreAllRepeatedAreInDoubt(t *testing.T) {
 			t.Errorf("with %s and the last count %s, the doubts are %q", mapping, lastCount, doubts)
 		}
 	}
+}
+
+func TestAnUnansweredRequestIsPending(t *testing.T) {
+	const log = "ty,id,c,t,op,v,n\ncall,1,a,0,put,1,0\ncall,2,b,1,get,0,0\n"
+	checkTableCases(t, "type=ty,pair=id,process=c,f=op,in=v,out=v", []tableCase{
+		{"despite its zeros", "invoke=t,took=n", log, "put(1) info @0\nb get() info @1\n(end)"},
+		{"without return times", "invoke=t", log, "put(1) info"},
+	})
+}
+
+func TestATypeAndAStatusMustAgree(t *testing.T) {
+	log := func(op, eventType, status string) string {
+		return "c,ty,op,v,st,t\na,call," + op + ",,0\na," + eventType + ",,," + status + ",1\n"
+	}
+	const doubt, none = "the type and the status of the call on line", "\n(end)"
+	checkTableCases(t, "process=c,type=ty,f=op,in=v,out=v,outcome=st,time=t", []tableCase{
+		{"a response that timed out", "pair=c", log("put,1", "timeout", "error"), doubt},
+		{"a response that failed", "pair=c", log("put,1", "fail", "200"), doubt},
+		{"an event that timed out", "unit=ns", log("put,1", "error", "timeout"), doubt},
+		{"not if the type only ends the call", "end=error", log("put,1", "error", "timeout"), "info @0" + none},
+		{"not if the call is pending", "pair=c", log("put,1", "error", "timeout"), "info @0" + none},
+		{"not a miss", "pair=c,missing=404", log("get,", "fail", "404"), "null ok @0..1" + none},
+	})
 }

@@ -313,7 +313,8 @@ func (r *tableReader) checkSeen() error {
 		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
 		if !hasEnough && !mayBeNowhere {
 			advice := likely(missing[0], r.src.firstNames(), "the first row has ")
-			if r.m.columns["pair"] != nil && !strings.HasPrefix(missing[0], answerPrefix+".") {
+			isOfRequest := r.m.columns[name][0].side == requestOnly && !strings.HasPrefix(missing[0], answerPrefix+".")
+			if r.m.columns["pair"] != nil && isOfRequest {
 				text = strings.Replace(text, "no row", "no request", 1)
 				advice = fmt.Sprintf(", and a response's column is written %s.%s%s", answerPrefix, missing[0], advice)
 			}
@@ -618,7 +619,7 @@ func (r *tableReader) readCommit(row *tableRow, u *rule) (string, error) {
 // the return and how long it took.
 func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err error) {
 	if r.m.noClock {
-		return 0, 0, true, r.readTimestamp(row)
+		return 0, 0, !row.isUnanswered(), r.readTimestamp(row)
 	}
 	var at [3]int64
 	var has [3]bool
@@ -626,6 +627,10 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 		if at[i], has[i], err = r.time(row, name); err != nil {
 			return 0, 0, false, err
 		}
+	}
+	if row.isUnanswered() { // a request may have a 0 for the latency that it cannot know
+		has[1] = false
+		has[2] = false
 	}
 	if r.m.columns["took"] != nil {
 		r.timestamps = append(r.timestamps, cmp.Or(at[0], at[1])) // only one of the two is mapped

@@ -18,11 +18,33 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 		out, _ := r.get(row, "out") // an error is reported when the output is read
 		u.doubt(out)
 	}
+	r.doubtOutrankedOutcome(row, u)
 	switch {
 	case u.outcome == evOK && !u.saysNo():
 		r.doubtErrorBesideSuccess(row, u)
 	case !u.hasOutcome && u.outcome == evInfo:
 		r.doubtResultOfPending(row, u)
+	}
+}
+
+// doubtOutrankedOutcome is for a row whose type and status both give an outcome. The type of an event outranks its status,
+// and the status of a response outranks its type. It warns if the other one says less of the call: that its outcome is
+// unknown, or that a success has failed.
+func (r *tableReader) doubtOutrankedOutcome(row *tableRow, u *rule) {
+	word, outcome := u.kind.status, u.outcomeOfStatus
+	if row.answer != nil {
+		direction, _ := r.get(row.answer, "direction") // an error was reported when the rows were paired
+		if direction.text == u.kind.status {
+			return
+		}
+		word = direction.text
+		outcome = r.m.outcomeWord(word, "end")
+	}
+	isAnswer := u.outcome == evOK && u.saysNo()
+	if outcome == "info" && u.outcome != evInfo || outcome == "fail" && u.outcome == evOK && !isAnswer {
+		r.warnOnce("two outcomes", r.rep.warnEitherWay, "the type and the status of the call on line %d disagree: it counts as "+
+			"%s, but %s means %s; list the type under end= if the status decides, or else drop outcome=",
+			row.line, u.outcome.outcome(), orNone(word), outcome)
 	}
 }
 
@@ -92,13 +114,18 @@ func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
 		out = found
 	}
 	// A program that prints a struct has zero values for the fields that it did not set. They are no result if the row says
-	// that no answer came, by an error or by a placeholder for the time.
-	isUnsetField := (isZero(out.v) || out.v == history.False) && (returned.text != "" || IsError(message.v))
+	// that no answer came, by an error or by a placeholder for the time, or if it is a request.
+	saysNoAnswerCame := returned.text != "" || IsError(message.v) || row.isUnanswered()
+	isUnsetField := (isZero(out.v) || out.v == history.False) && saysNoAnswerCame
+	isEmpty := func(c column) bool {
+		found, _ := row.find(c)
+		return found.text == ""
+	}
 	switch word := history.WordOf(out.v); {
 	case word == history.WordBlank, word == history.WordNull, out.v == history.String("-"), isUnsetField:
 	case word == history.WordError, word == history.WordTimeout:
 	case out.isSteps() && !hasReadValue(out.v) && r.repeatsInput(row, out):
-	case !out.isSteps() && u.readsOutAsInput && !out.isOfResponse:
+	case !out.isSteps() && u.inputIsInOut && !out.isOfResponse && algo.All(u.resultColumns, isEmpty):
 	default:
 		r.warnOnce("result of a pending row", r.rep.warnMayHide, "line %d has no return time, so it counts as pending, and "+
 			"its result %s is not checked; log that time, or leave the result empty if the call got no answer",
@@ -171,14 +198,14 @@ func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
 
 // doubtEcho warns if a cell that is taken for a value, such as an echo of the input, could also be a refusal.
 func (r *tableReader) doubtEcho(result history.Value, line int32) {
-	if isRefusal(result) {
+	if isRefusal(result) || result == history.Null { // Redis refuses SET NX with a null
 		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
 			"refusal; log results in a column of their own", result.Text(), line)
 	}
 }
 
 // doubtEchoedAmounts is for a table in which a call and its end have a row each, and one column for their values. It warns
-// if every increment ends with its own amount, which is then more likely to be an echo than the new count.
+// if every increment that has an amount ends with that amount, which may then be an echo and not the new count.
 func (r *tableReader) doubtEchoedAmounts(h *history.Raw) {
 	hasTwoRows := r.x == nil || r.m.columns["pair"] != nil
 	if !hasTwoRows || r.m.joined("in") != r.m.joined("out") {
@@ -197,7 +224,7 @@ func (r *tableReader) doubtEchoedAmounts(h *history.Raw) {
 		}
 		echoes++
 	}
-	if echoes > 1 {
+	if echoes > 0 {
 		r.rep.warnMayAccuse("each increment ends with its own amount, which is taken for the new count; if it is only " +
 			"repeated, map the results of the other operations alone, as in out.get= in place of out=")
 	}

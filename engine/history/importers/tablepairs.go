@@ -84,8 +84,12 @@ func (r *tableRow) findInPair(c column) (cell, error) {
 		return asked, cmp.Or(requestErr, responseErr)
 	}
 	answered.isOfResponse = true
+	answered.isEcho = answered.v == asked.v
 	return answered, responseErr
 }
+
+// isUnanswered reports whether a row is a request that no response has followed.
+func (r *tableRow) isUnanswered() bool { return r.position > 0 && r.answer == nil }
 
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.
 func (r *tableReader) rows(visit func(*tableRow) error) error {

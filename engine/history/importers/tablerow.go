@@ -53,8 +53,9 @@ type cell struct {
 	line, col int    // col is 0 where the row has no such column
 	there     bool   // the row has it, and all of a path
 	isFinal   bool   // it was derived as the input or the output, so the rule of its row does not apply to it
-	// isOfResponse says that a column which a request and its response share was taken from the response.
-	isOfResponse bool
+	// isOfResponse says that a column which a request and its response share was taken from the response, and isEcho
+	// that the request has the same value there.
+	isOfResponse, isEcho bool
 }
 
 // rows calls visit with each row of a CSV table that has a header line, or with

@@ -32,13 +32,8 @@ func (r *tableReader) input(u *rule, c cell) history.Value {
 func (r *tableReader) resultCell(row *tableRow, u *rule) (cell, error) {
 	out, err := r.get(row, "out")
 	kind := u.operation.kind
-	// A response may repeat the input of a write, in the same column. As with events, that is no result.
-	mayBeRefused := kind.IsConditional() || u.operation.succeedsByEcho()
-	if u.skipsOutput && out.isOfResponse && (mayBeRefused || kind.ReturnsNoValue()) && r.repeatsInput(row, out) {
-		if mayBeRefused && !u.saysNo() {
-			r.doubtEcho(out.v, int32(out.line))
-		}
-		out.isOfResponse = false
+	if u.skipsOutput && out.isOfResponse && r.txns == nil { // statements have their own rules for an echo
+		out.isOfResponse = r.answersWrite(u, out)
 	}
 	out = u.ownCell(out)
 	if err != nil || r.m.columns["found"] == nil {
@@ -62,6 +57,25 @@ func (r *tableReader) resultCell(row *tableRow, u *rule) (cell, error) {
 		out.isFinal = out.isFinal || u.isOwn // found= outranks the words for one operation
 	}
 	return out, nil
+}
+
+// answersWrite reports whether the cell of a response is a result, given that its column has the request's input. It may
+// also repeat that input, or only fill a field that every response has.
+func (r *tableReader) answersWrite(u *rule, out cell) bool {
+	kind := u.operation.kind
+	isEchoOrNull := out.isEcho || out.v == history.Null
+	switch {
+	case kind.IsConditional(), u.operation.succeedsByEcho():
+		if isEchoOrNull && !u.saysNo() {
+			r.doubtEcho(out.v, int32(out.line))
+		}
+		return !isEchoOrNull
+	case kind == opname.Delete:
+		return !isEchoOrNull
+	case kind.ReturnsNoValue():
+		return !isEchoOrNull && !isZero(out.v)
+	}
+	return true
 }
 
 // output returns the output of an answered row, from its result of resultCell or from its status.

@@ -318,7 +318,7 @@
   new: 'case false:'
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
-- rule: A zero without a return time is a result, unless the row has a placeholder for that time.
+- rule: A zero without a return time is a result, unless the row says that no answer came.
   file: tabledoubts.go
   old: 'returned.text != "" || '
   new: 'returned.line >= 0 || '
@@ -330,10 +330,10 @@
   new: ''
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
-- rule: A result that only equals its input is a result.
-  file: rule.go
-  old: 'algo.All(r.m.Columns("out", name), isInput)'
-  new: '(algo.All(r.m.Columns("out", name), isInput) || true)'
+- rule: A result that is joined with an input is a result.
+  file: tabledoubts.go
+  old: ' && algo.All(u.resultColumns, isEmpty)'
+  new: ' && (algo.All(u.resultColumns, isEmpty) || true)'
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
 - rule: An error beside a success is in doubt.
@@ -371,6 +371,18 @@
   old: 'm.joined("invoke") == m.joined("return")'
   new: 'false'
   test: TestAResponseSuppliesTheResultOfItsRequest
+
+- rule: A type and a status that disagree are in doubt.
+  file: tabledoubts.go
+  old: "\tr.doubtOutrankedOutcome(row, u)\n"
+  new: ''
+  test: TestATypeAndAStatusMustAgree
+
+- rule: A request without a response is pending.
+  file: tablepairs.go
+  old: 'return r.position > 0 && r.answer == nil'
+  new: 'return false'
+  test: TestAnUnansweredRequestIsPending
 
 - rule: A paired response of type fail is a failure.
   file: tablepairs.go
@@ -606,7 +618,7 @@
 
 - rule: An echo that may be a refusal is in doubt.
   file: tabledoubts.go
-  old: 'if isRefusal(result) {'
+  old: 'if isRefusal(result) || result == history.Null {'
   new: 'if false {'
   test: TestAnEchoThatMayBeARefusal
 
