@@ -51,6 +51,20 @@ func (d *Draft) operations() []models.OpDoc {
 	return slices.Concat(algo.Map(models.All(), func(e models.Entry) []models.OpDoc { return e.Ops })...)
 }
 
+// modelsToName returns the built-in models that have all the operations of the table, if no model was named although some
+// operation needs one. The name lpop, for one, does not tell the reader that its cell is a result.
+func (d *Draft) modelsToName() []string {
+	names := algo.Map(distinct(d.sample.Rows, d.operationOf), d.mapping.Operation)
+	names = slices.DeleteFunc(names, func(f string) bool { return f == "" })
+	if d.given.Model != nil || !slices.ContainsFunc(names, func(f string) bool { return opname.KindOf(f) == opname.Other }) {
+		return nil
+	}
+	fitting := algo.Filter(models.All(), func(e models.Entry) bool {
+		return algo.All(names, func(f string) bool { return indexOf(f, e.Ops) >= 0 })
+	})
+	return algo.Map(fitting, func(e models.Entry) string { return e.Name })
+}
+
 // assumeOperationColumn is for a table in which no name says which column has the operation. If only one open column has
 // the name of a known operation, the questions that would follow from that answer are asked now. The column stays a hole.
 func (d *Draft) assumeOperationColumn() {

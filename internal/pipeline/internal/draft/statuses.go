@@ -42,7 +42,9 @@ func (d *Draft) askAboutStatuses() {
 		// Beside a column of errors alone, an empty cell is the usual case.
 		isExpected := !slices.Equal(d.mapping.Columns("outcome", f), d.mapping.Columns("error", f)) &&
 			d.mapping.Columns("outcome", f) != nil && !d.mapping.Has("type") && d.hasReturned(r)
-		isLeftOut := d.lacksOperation(r) || f != "" && d.mapping.Operation(f) == ""
+		// A row without an operation may be a response, unless skip= says that it is none.
+		isMessage := d.lacksOperation(r) && (d.statusOf(r) == "" || d.mapping.Has("skip"))
+		isLeftOut := isMessage || f != "" && d.mapping.Operation(f) == ""
 		return (d.statusOf(r) != "" || isExpected) && !isLeftOut && d.mapping.Meaning(f, d.statusOf(r)) == ""
 	}
 	stated, _ := d.given.Mapping()

@@ -60,6 +60,9 @@ func (d *Draft) Text(given commandline.Line, model string, refusal error) string
 		lines = append(lines, "Replace each ? by your answer, and run that command:")
 		lines = slices.Concat(lines, d.questionLines(), d.legend())
 	}
+	if names := d.modelsToName(); len(names) > 0 {
+		lines = append(lines, "Add --model, which tells what these operations take and return. They fit "+oneOf(names)+".")
+	}
 	switch {
 	case refusal != nil:
 		lines = append(lines, "Unless you mend this too, the command will stop with: "+phrase.FirstLine(refusal.Error()))
