@@ -67,7 +67,8 @@ Columns:
              then one row. out, found, outcome, error, return and took come from
              the response if it has them. So do hints, node, version and receipt,
              if the request lacks them. answer.c is always the response's column
-             c. time is read in both. Without it, use invoke=(row),return=(row)
+             c. time is read in both. Without it, use invoke=(row),return=(row).
+             A request without a response is pending
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,
@@ -347,6 +348,8 @@ func (m *Mapping) check(order string) error {
 	case !m.HasColumns():
 	case has("pair") && !has("direction"):
 		return incomplete("the mapping has pair, but no type that tells a request from its response")
+	case has("pair") && has("steps"):
+		return errors.New("the mapping has both pair and steps; join each request with its response before the check")
 	case has("txn") && (has("type") || !has("key") || !has("in") || !has("out")):
 		return incomplete("with txn each row is one statement, so the mapping needs key, in and out, and " +
 			"cannot have type")

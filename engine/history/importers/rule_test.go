@@ -162,8 +162,10 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
 		{"no echo of a write", "time=t,out=v", pair("put,0,,", ",0,,"), "put(0) ok @0..5\n(end)"},
 		{"an echo that may be a refusal", "time=t,out=v", pair("setnx,0,,", ",0,,"), "but it may be a refusal"},
-		{"a null that may be a refusal", "time=t,out=v", pair("setnx,1,,", ",null,,"), "but it may be a refusal"},
-		{"no filler of a write", "time=t,out=v", pair("put,1,,", ",0,,"), "put(1) ok @0..5\n(end)"},
+		{"a null that may be a refusal", "time=t,out=v", pair("setnx,1,,", ",null,,"), "write out=answer.v if it is one"},
+		{"no filler of a write", "time=t,out=v", pair("put,1,,", ",null,,"), "put(1) ok @0..5\n(end)"},
+		{"a zero of an insert", "time=t,out=v", pair("insert,1,,", ",0,,"), "put-if-absent(1) = false ok"},
+		{"no steps", "time=t,steps=v", pair("put,1,,", ",,,"), "the mapping has both pair and steps"},
 		{"no echo of a new value", "time=t,out=v,if=n", pair("put,2,,1", ",2,,"), "cas([1,2]) ok @0..5\n(end)"},
 		{"the count of a delete", "time=t,out=v", pair("delete,,,", ",0,,"), "delete() = 0 ok"},
 		{"a new count", "time=t,out=v", pair("incr,5,,", ",5,,"), "incr(5) = 5 ok @0..5\n(end)"},
@@ -195,6 +197,9 @@ func TestAnUnansweredRequestIsPending(t *testing.T) {
 	checkTableCases(t, "type=ty,pair=id,process=c,f=op,in=v,out=v", []tableCase{
 		{"despite its zeros", "invoke=t,took=n", log, "put(1) info @0\nb get() info @1\n(end)"},
 		{"without return times", "invoke=t", log, "put(1) info"},
+		{"not with a latency", "invoke=t,took=v", log, "put(1) ok @0..1"},
+		{"not if it has failed", "invoke=t,outcome=n,fail=0", log, "put(1) fail"},
+		{"its own success is refused", "invoke=t,took=n,outcome=n,ok=0", log, "the request has no response, but its own"},
 	})
 }
 
@@ -209,6 +214,7 @@ func TestATypeAndAStatusMustAgree(t *testing.T) {
 		{"an event that timed out", "unit=ns", log("put,1", "error", "timeout"), doubt},
 		{"not if the type only ends the call", "end=error", log("put,1", "error", "timeout"), "info @0" + none},
 		{"not if the call is pending", "pair=c", log("put,1", "error", "timeout"), "info @0" + none},
+		{"not a read that timed out", "pair=c", log("get,", "timeout", "error"), "fail @0..1" + none},
 		{"not a miss", "pair=c,missing=404", log("get,", "fail", "404"), "null ok @0..1" + none},
 	})
 }

@@ -529,7 +529,9 @@ func (r *tableReader) operation(row *tableRow) error {
 	if op.Invoke, op.Return, hasReturn, err = r.span(row); err != nil {
 		return err
 	}
-	row.lacksReturn = !hasReturn
+	// A request may have a 0 for the latency that it cannot know.
+	awaitsResponse := row.isUnanswered() && (!hasReturn || op.Return <= op.Invoke)
+	row.lacksReturn = !hasReturn || awaitsResponse
 	if r.txns != nil {
 		f = r.withCondition(row, f)
 		// A consumer of a stream commits offsets, which is not the end of a transaction.
@@ -550,6 +552,9 @@ func (r *tableReader) operation(row *tableRow) error {
 	switch {
 	case u.isUnmapped:
 		return r.unmappedStatus(row)
+	case u.outcome == evOK && awaitsResponse:
+		return r.fail(cell{line: int(row.line)}, "outcome", "the request has no response, but its own status counts as ok; "+
+			"to take statuses only from responses, put %s. before their column", answerPrefix)
 	case u.outcome != evInfo && !hasReturn:
 		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", op.Outcome)
 	case u.outcome == evInfo && hasReturn && !r.m.noClock:
@@ -619,7 +624,7 @@ func (r *tableReader) readCommit(row *tableRow, u *rule) (string, error) {
 // the return and how long it took.
 func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err error) {
 	if r.m.noClock {
-		return 0, 0, !row.isUnanswered(), r.readTimestamp(row)
+		return 0, 0, true, r.readTimestamp(row)
 	}
 	var at [3]int64
 	var has [3]bool
@@ -627,10 +632,6 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 		if at[i], has[i], err = r.time(row, name); err != nil {
 			return 0, 0, false, err
 		}
-	}
-	if row.isUnanswered() { // a request may have a 0 for the latency that it cannot know
-		has[1] = false
-		has[2] = false
 	}
 	if r.m.columns["took"] != nil {
 		r.timestamps = append(r.timestamps, cmp.Or(at[0], at[1])) // only one of the two is mapped

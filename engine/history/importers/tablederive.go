@@ -348,7 +348,6 @@ func (d *deriver) chooseStatus(row *tableRow) error {
 			_, hasReturn, _ := d.time(row, d.timeName()) // an error is reported when the row is read
 			row.lacksReturn = !hasReturn
 		}
-		row.lacksReturn = row.lacksReturn || row.isUnanswered()
 	}
 	row.derived.set("outcome", status)
 	return nil

@@ -40,10 +40,12 @@ func (r *tableReader) doubtOutrankedOutcome(row *tableRow, u *rule) {
 		word = direction.text
 		outcome = r.m.outcomeWord(word, "end")
 	}
-	isAnswer := u.outcome == evOK && u.saysNo()
-	if outcome == "info" && u.outcome != evInfo || outcome == "fail" && u.outcome == evOK && !isAnswer {
+	// For a read, it makes no difference whether it failed or timed out.
+	hidesTimeout := outcome == "info" && (u.outcome == evOK || u.outcome == evFail && u.operation.kind != opname.Read)
+	hidesFailure := outcome == "fail" && u.outcome == evOK && !u.saysNo()
+	if hidesTimeout || hidesFailure {
 		r.warnOnce("two outcomes", r.rep.warnEitherWay, "the type and the status of the call on line %d disagree: it counts as "+
-			"%s, but %s means %s; list the type under end= if the status decides, or else drop outcome=",
+			"%s, but %s means %s; if the status decides, list under end= every type that ends a call, and otherwise drop outcome=",
 			row.line, u.outcome.outcome(), orNone(word), outcome)
 	}
 }
@@ -198,7 +200,7 @@ func (r *tableReader) doubtResultOfRefusal(u *rule, out cell) {
 
 // doubtEcho warns if a cell that is taken for a value, such as an echo of the input, could also be a refusal.
 func (r *tableReader) doubtEcho(result history.Value, line int32) {
-	if isRefusal(result) || result == history.Null { // Redis refuses SET NX with a null
+	if isRefusal(result) {
 		r.warnOnce("echo", r.rep.warnEitherWay, "the %s on line %d is taken for a value, but it may be a "+
 			"refusal; log results in a column of their own", result.Text(), line)
 	}

@@ -63,19 +63,19 @@ func (r *tableReader) resultCell(row *tableRow, u *rule) (cell, error) {
 // also repeat that input, or only fill a field that every response has.
 func (r *tableReader) answersWrite(u *rule, out cell) bool {
 	kind := u.operation.kind
-	isEchoOrNull := out.isEcho || out.v == history.Null
+	isConditional := kind.IsConditional() || u.operation.succeedsByEcho()
 	switch {
-	case kind.IsConditional(), u.operation.succeedsByEcho():
-		if isEchoOrNull && !u.saysNo() {
-			r.doubtEcho(out.v, int32(out.line))
-		}
-		return !isEchoOrNull
-	case kind == opname.Delete:
-		return !isEchoOrNull
-	case kind.ReturnsNoValue():
-		return !isEchoOrNull && !isZero(out.v)
+	case !isConditional && !kind.ReturnsNoValue(): // its result may well equal its input
+		return true
+	case out.v == history.Null && isConditional && !u.saysNo(): // Redis refuses SET NX with a null
+		r.warnOnce("null", r.rep.warnEitherWay, "the null on line %d is taken for a result, but it may only fill the field; "+
+			"write out=%s.%s if it is one, or else map the results of the other operations alone, as in out.get=",
+			out.line, answerPrefix, r.m.joined("out"))
+		return true
+	case out.isEcho && kind != opname.Write && !u.saysNo():
+		r.doubtEcho(out.v, int32(out.line))
 	}
-	return true
+	return !out.isEcho && out.v != history.Null
 }
 
 // output returns the output of an answered row, from its result of resultCell or from its status.

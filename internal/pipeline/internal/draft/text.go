@@ -60,8 +60,8 @@ func (d *Draft) Text(given commandline.Line, model string, refusal error) string
 		lines = append(lines, "Replace each ? by your answer, and run that command:")
 		lines = slices.Concat(lines, d.questionLines(), d.legend())
 	}
-	if names := d.modelsToName(); len(names) > 0 {
-		lines = append(lines, "Add --model, which tells what these operations take and return. They fit "+oneOf(names)+".")
+	if names := d.modelsToName(); len(names) > 0 && model == "" {
+		lines = append(lines, "Add --model, which tells what these operations take and return. Choose from "+oneOf(names)+".")
 	}
 	switch {
 	case refusal != nil:

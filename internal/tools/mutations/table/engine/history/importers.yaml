@@ -618,7 +618,7 @@
 
 - rule: An echo that may be a refusal is in doubt.
   file: tabledoubts.go
-  old: 'if isRefusal(result) || result == history.Null {'
+  old: 'if isRefusal(result) {'
   new: 'if false {'
   test: TestAnEchoThatMayBeARefusal
 
