@@ -162,7 +162,7 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
 		{"no echo of a write", "time=t,out=v", pair("put,0,,", ",0,,"), "put(0) ok @0..5\n(end)"},
 		{"an echo that may be a refusal", "time=t,out=v", pair("setnx,0,,", ",0,,"), "but it may be a refusal"},
-		{"a null that may be a refusal", "time=t,out=v", pair("setnx,1,,", ",null,,"), "write out=answer.v if it is one"},
+		{"a null that may be a refusal", "time=t,out=v", pair("setnx,1,,", ",null,,"), "put answer. before its column in out="},
 		{"no filler of a write", "time=t,out=v", pair("put,1,,", ",null,,"), "put(1) ok @0..5\n(end)"},
 		{"a zero of an insert", "time=t,out=v", pair("insert,1,,", ",0,,"), "put-if-absent(1) = false ok"},
 		{"no steps", "time=t,steps=v", pair("put,1,,", ",,,"), "the mapping has both pair and steps"},
@@ -199,8 +199,17 @@ func TestAnUnansweredRequestIsPending(t *testing.T) {
 		{"without return times", "invoke=t", log, "put(1) info"},
 		{"not with a latency", "invoke=t,took=v", log, "put(1) ok @0..1"},
 		{"not if it has failed", "invoke=t,outcome=n,fail=0", log, "put(1) fail"},
-		{"its own success is refused", "invoke=t,took=n,outcome=n,ok=0", log, "the request has no response, but its own"},
 	})
+	for mapping, isInDoubt := range map[string]bool{"took=v": true, "outcome=n,fail=0": true, "took=n": false} {
+		_, report, err := load(log, Options{Map: "type=ty,pair=id,process=c,f=op,in=v,out=v,invoke=t," + mapping})
+		if err != nil {
+			t.Fatal(err)
+		}
+		doubts := strings.Join(report.Doubts(remark.ColumnGuessed, spec.Violation).Texts(), "\n")
+		if strings.Contains(doubts, "the request on line 2 has no response, but counts as") != isInDoubt {
+			t.Errorf("with %s, the doubts are %q", mapping, doubts)
+		}
+	}
 }
 
 func TestATypeAndAStatusMustAgree(t *testing.T) {

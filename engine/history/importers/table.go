@@ -530,8 +530,7 @@ func (r *tableReader) operation(row *tableRow) error {
 		return err
 	}
 	// A request may have a 0 for the latency that it cannot know.
-	awaitsResponse := row.isUnanswered() && (!hasReturn || op.Return <= op.Invoke)
-	row.lacksReturn = !hasReturn || awaitsResponse
+	row.lacksReturn = !hasReturn || row.isUnanswered() && op.Return <= op.Invoke
 	if r.txns != nil {
 		f = r.withCondition(row, f)
 		// A consumer of a stream commits offsets, which is not the end of a transaction.
@@ -552,9 +551,6 @@ func (r *tableReader) operation(row *tableRow) error {
 	switch {
 	case u.isUnmapped:
 		return r.unmappedStatus(row)
-	case u.outcome == evOK && awaitsResponse:
-		return r.fail(cell{line: int(row.line)}, "outcome", "the request has no response, but its own status counts as ok; "+
-			"to take statuses only from responses, put %s. before their column", answerPrefix)
 	case u.outcome != evInfo && !hasReturn:
 		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", op.Outcome)
 	case u.outcome == evInfo && hasReturn && !r.m.noClock:

@@ -19,6 +19,11 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 		u.doubt(out)
 	}
 	r.doubtOutrankedOutcome(row, u)
+	if row.isUnanswered() && u.outcome != evInfo { // its cells may be mere placeholders
+		r.warnOnce("no response", r.rep.warnMayAccuse, "the request on line %d has no response, but counts as %s by its own "+
+			"cells; if it is pending, put %s. before the columns of outcome=, return= and took=",
+			row.line, u.outcome.outcome(), answerPrefix)
+	}
 	switch {
 	case u.outcome == evOK && !u.saysNo():
 		r.doubtErrorBesideSuccess(row, u)

@@ -69,8 +69,8 @@ func (r *tableReader) answersWrite(u *rule, out cell) bool {
 		return true
 	case out.v == history.Null && isConditional && !u.saysNo(): // Redis refuses SET NX with a null
 		r.warnOnce("null", r.rep.warnEitherWay, "the null on line %d is taken for a result, but it may only fill the field; "+
-			"write out=%s.%s if it is one, or else map the results of the other operations alone, as in out.get=",
-			out.line, answerPrefix, r.m.joined("out"))
+			"if it is one, put %s. before its column in out=, and otherwise map the results of the other operations alone, "+
+			"as in out.get=", out.line, answerPrefix)
 		return true
 	case out.isEcho && kind != opname.Write && !u.saysNo():
 		r.doubtEcho(out.v, int32(out.line))
