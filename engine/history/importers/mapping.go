@@ -68,8 +68,8 @@ Columns:
              the response if it has them. So do hints, node, version and receipt,
              if the request lacks them. answer.c is always the response's column
              c. time is read in both. Without it, use invoke=(row),return=(row).
-             A request without a response is pending, unless it has a status or a
-             return time of its own
+             A request without a response is pending. If its own cells say
+             otherwise, Pinyon warns or stops
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,

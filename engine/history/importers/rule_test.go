@@ -199,6 +199,8 @@ func TestAnUnansweredRequestIsPending(t *testing.T) {
 		{"without return times", "invoke=t", log, "put(1) info"},
 		{"not with a latency", "invoke=t,took=v", log, "put(1) ok @0..1"},
 		{"not if it has failed", "invoke=t,outcome=n,fail=0", log, "put(1) fail"},
+		{"a pass is in doubt if it has succeeded", "invoke=t,took=v", log, "has no response, but counts as ok"},
+		{"a success needs a return time", "invoke=t,return=answer.t,outcome=n,ok=0", log, "put answer. before the column of outcome="},
 	})
 	for mapping, isInDoubt := range map[string]bool{"took=v": true, "outcome=n,fail=0": true, "took=n": false} {
 		_, report, err := load(log, Options{Map: "type=ty,pair=id,process=c,f=op,in=v,out=v,invoke=t," + mapping})

@@ -551,6 +551,8 @@ func (r *tableReader) operation(row *tableRow) error {
 	switch {
 	case u.isUnmapped:
 		return r.unmappedStatus(row)
+	case u.outcome != evInfo && !hasReturn && row.isUnanswered() && u.kind.status != "":
+		return r.fail(cell{line: int(row.line)}, "outcome", unansweredAdvice, row.line, op.Outcome)
 	case u.outcome != evInfo && !hasReturn:
 		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", op.Outcome)
 	case u.outcome == evInfo && hasReturn && !r.m.noClock:

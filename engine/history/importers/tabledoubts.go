@@ -12,6 +12,10 @@ import (
 	"pinyon/internal/opname"
 )
 
+// unansweredAdvice is about a request that is not pending, although it has no response. It takes its line and its outcome.
+const unansweredAdvice = "the request on line %d has no response, but counts as %s by its own cells; if it is pending, " +
+	"put answer. before the column of outcome=, and beside invoke= also before that of return= or took="
+
 // raiseDoubt warns of a row if its rule may misread it.
 func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 	if u.doubt != nil {
@@ -20,9 +24,11 @@ func (r *tableReader) raiseDoubt(row *tableRow, u *rule) {
 	}
 	r.doubtOutrankedOutcome(row, u)
 	if row.isUnanswered() && u.outcome != evInfo { // its cells may be mere placeholders
-		r.warnOnce("no response", r.rep.warnMayAccuse, "the request on line %d has no response, but counts as %s by its own "+
-			"cells; if it is pending, put %s. before the columns of outcome=, return= and took=",
-			row.line, u.outcome.outcome(), answerPrefix)
+		warn := r.rep.warnEitherWay
+		if u.outcome == evFail { // to take a pending call for a failed one can only make the check stricter
+			warn = r.rep.warnMayAccuse
+		}
+		r.warnOnce("no response, "+u.outcome.outcome().String(), warn, unansweredAdvice, row.line, u.outcome.outcome())
 	}
 	switch {
 	case u.outcome == evOK && !u.saysNo():
