@@ -50,6 +50,7 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 		add(b.Excuse)
 	} else {
 		add(b.guessNilReads())
+		add(b.guessUncheckedDespite(stated)...)
 	}
 	isNoGuess := func(g reading.Guess) bool { return len(g.Alternatives) == 0 && g.Unchecked == nil }
 	return slices.DeleteFunc(guesses, isNoGuess)
@@ -195,9 +196,11 @@ func (t *tally) note(i int, in, out history.Value) {
 
 // isStated reports whether the user has said what the result v means. Here *=value covers true and false too.
 func (t *tally) isStated(v history.Value) bool {
-	settlesAll := func(s reading.Statement) bool { return s.NamesAnyOther() && s.Meaning == reading.Value }
 	return t.stated.For(v) != nil || slices.ContainsFunc(t.stated, settlesAll)
 }
+
+// settlesAll reports whether a statement is *=value.
+func settlesAll(s reading.Statement) bool { return s.NamesAnyOther() && s.Meaning == reading.Value }
 
 // all reports whether the operation has results, and every one passes a test.
 func (t *tally) all(test func(history.Value) bool) bool {

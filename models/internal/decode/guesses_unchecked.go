@@ -73,6 +73,19 @@ func (b *Binder) guessEchoedSum(t *tally) reading.Guess {
 	return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
 }
 
+// guessUncheckedDespite returns the guesses of guessUnchecked about the results that only *=value covers. That statement
+// settles how they are read, but does not make the model check a result that it drops.
+func (b *Binder) guessUncheckedDespite(stated reading.Answers) (guesses []reading.Guess) {
+	others := slices.DeleteFunc(slices.Clone(stated), settlesAll)
+	if len(others) == len(stated) {
+		return nil
+	}
+	for _, t := range b.tallyResults(others, false) {
+		guesses = append(guesses, b.guessUnchecked(t))
+	}
+	return guesses
+}
+
 // guessUnchecked returns the guess that the successes in t all mean the same, unless that is evident.
 func (b *Binder) guessUnchecked(t *tally) (g reading.Guess) {
 	if !b.mayIgnoreResults(t.o) || b.isJepsen() && !b.isAdd(t.o) {
