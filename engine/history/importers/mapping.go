@@ -218,6 +218,7 @@ func parseMapping(text, order string) (*Mapping, error) {
 			m.holes = append(m.holes, part)
 			continue
 		}
+		isRepeated := slices.Contains(m.stated, part) // two holes of a draft may have the same answer
 		m.stated = append(m.stated, part)
 		if field, isField := strings.CutPrefix(name, "field."); isField && field != "" && len(sides) > 1 {
 			if _, twice := m.fields[logtext.Unescape(field)]; twice {
@@ -230,7 +231,7 @@ func parseMapping(text, order string) (*Mapping, error) {
 		if _, isWord := mappingWords[base]; len(sides) == 1 || value == "" && !isWord {
 			return nil, fmt.Errorf("mapping %q: expected name=column, as in f=op", part)
 		}
-		if err := m.assign(name, value); err != nil {
+		if err := m.assign(name, value); err != nil && !isRepeated {
 			return nil, fmt.Errorf("mapping %s: %w", part, err)
 		}
 	}
@@ -262,6 +263,9 @@ func (m *Mapping) assign(name, value string) error {
 	base, operation, _ := strings.Cut(name, ".")
 	mayRepeat := name == "process" || name == "key" || name == "error" // the order of their columns does not matter
 	switch {
+	case name == "outcome" && m.columns[name] != nil:
+		return fmt.Errorf("%q appears twice; to take the first column that a row fills, write outcome=%s+%s",
+			name, m.joined(name), value)
 	case m.choices[name] != "", m.columns[name] != nil && !mayRepeat,
 		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "", name == "request" && m.request != nil:
 		return fmt.Errorf("%q appears twice", name)
