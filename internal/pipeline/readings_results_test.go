@@ -249,6 +249,7 @@ func TestPassNeverRestsSilentlyOnAnEcho(t *testing.T) {
 		{"counter", sums, "add:*=value", saysPlainPass},
 		{"counter", "add 3 3; get - 3", "", saysPlainPass},
 		{"queue", `enqueue "a" 999; dequeue - "a"`, "enqueue:*=value", "results of enqueue were not fully checked"},
+		{"kv", `put "a" "OK"; put "b" null; get - "b"`, "put:*=value", "results of put were not fully checked"},
 		{"queue", `enqueue "a" 999; dequeue - "a"`, "*:*=value", "results of enqueue were not fully checked"},
 		{"queue", `enqueue "a" 999; dequeue - "a"`, "enqueue:1..=ok,*=value", saysPlainPass},
 	})

@@ -73,7 +73,7 @@ func (b *Binder) guessEchoedSum(t *tally) reading.Guess {
 	return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
 }
 
-// guessUncheckedDespite returns the guesses of guessUnchecked about the results that only *=value covers. That statement
+// guessUncheckedDespite returns the unchecked results among those that only *=value covers. That statement
 // settles how they are read, but does not make the model check a result that it drops.
 func (b *Binder) guessUncheckedDespite(stated reading.Answers) (guesses []reading.Guess) {
 	others := slices.DeleteFunc(slices.Clone(stated), settlesAll)
@@ -81,7 +81,7 @@ func (b *Binder) guessUncheckedDespite(stated reading.Answers) (guesses []readin
 		return nil
 	}
 	for _, t := range b.tallyResults(others, false) {
-		guesses = append(guesses, b.guessUnchecked(t))
+		guesses = append(guesses, reading.Guess{Unchecked: b.guessDropped(t).Unchecked})
 	}
 	return guesses
 }
