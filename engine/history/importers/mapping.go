@@ -218,7 +218,9 @@ func parseMapping(text, order string) (*Mapping, error) {
 			m.holes = append(m.holes, part)
 			continue
 		}
-		isRepeated := slices.Contains(m.stated, part) // two holes of a draft may have the same answer
+		if slices.Contains(m.stated, part) { // two holes of a draft may have the same answer
+			continue
+		}
 		m.stated = append(m.stated, part)
 		if field, isField := strings.CutPrefix(name, "field."); isField && field != "" && len(sides) > 1 {
 			if _, twice := m.fields[logtext.Unescape(field)]; twice {
@@ -231,7 +233,7 @@ func parseMapping(text, order string) (*Mapping, error) {
 		if _, isWord := mappingWords[base]; len(sides) == 1 || value == "" && !isWord {
 			return nil, fmt.Errorf("mapping %q: expected name=column, as in f=op", part)
 		}
-		if err := m.assign(name, value); err != nil && !isRepeated {
+		if err := m.assign(name, value); err != nil {
 			return nil, fmt.Errorf("mapping %s: %w", part, err)
 		}
 	}
