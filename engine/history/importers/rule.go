@@ -4,7 +4,7 @@ package importers
 // outcome, and says where their inputs and outputs come from. It is made from the mapping, the shapes that the
 // operation declares, and the table of words in package history. It never depends on another row, or on a verdict.
 //
-// Rules keep two laws. A row that breaks one is still read, but with a warning that puts any verdict in doubt
+// Rules keep two laws. A row that breaks one is still read, but with a warning that puts the verdict in doubt
 // (tabledoubts.go).
 //
 //   - No result is dropped. If the status takes the place of the cell of the output, that cell must not say more.

@@ -126,13 +126,13 @@ func (r *tableReader) doubtResultOfPending(row *tableRow, u *rule) {
 	if r.onlyReads(u.f) && saysNothing(out) && found.text != "" {
 		out = found
 	}
-	// A program that prints a struct has zero values for the fields that it did not set. They are no result if the row says
-	// that no answer came, by an error or by a placeholder for the time, or if it is a request.
+	// A program that prints a struct has zero values for the fields that it did not set. They are not a result if the row
+	// shows that no answer came: it has an error or a placeholder for the time, or is a request without a response.
 	saysNoAnswerCame := returned.text != "" || IsError(message.v) || row.isUnanswered()
 	isUnsetField := (isZero(out.v) || out.v == history.False) && saysNoAnswerCame
 	isEmpty := func(c column) bool {
-		found, _ := row.find(c)
-		return found.text == ""
+		part, _ := row.find(c)
+		return part.text == ""
 	}
 	switch word := history.WordOf(out.v); {
 	case word == history.WordBlank, word == history.WordNull, out.v == history.String("-"), isUnsetField:

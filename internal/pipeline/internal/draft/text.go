@@ -45,7 +45,7 @@ var meanings = []struct{ answer, meaning string }{
 	{"end", "the row is a return, and does not say with which outcome"},
 	{"ok", "the store answered, and the result is in the row"},
 	{"refused", "the store answered no, as to a compare-and-set"},
-	{"missing", "the store answered that the key is absent, or the queue empty"},
+	{"missing", "the store answered that the key is absent, or that the queue is empty"},
 	{"fail", "the call certainly had no effect, and the store gave no answer that could be checked"},
 	{"info", "it may have taken effect; answer this if you are unsure about a write"},
 }
@@ -70,8 +70,8 @@ func (d *Draft) Text(given commandline.Line, model string, refusal error) string
 		lines = append(lines, "Without --model, Pinyon will take the model "+model+".")
 	case d.given.Model == nil && d.openColumns != nil && !d.mapping.Has("f") && len(d.columnsWithOperations()) == 0:
 		lines = append(lines, "No column has the name of a known operation. So add --model, such as kv (get, put, delete, "+
-			"cas), counter (add, read, and add-and-get if it returns the new count) or queue (enqueue, dequeue), and rename each operation, as in op.load=get. "+
-			"`pinyon models` lists all.")
+			"cas), counter (add, read, and add-and-get if it returns the new count) or queue (enqueue, dequeue), and rename "+
+			"each operation, as in op.load=get. `pinyon models` lists all.")
 	}
 	return phrase.Join(lines, "\n", phrase.Printable)
 }

@@ -384,6 +384,18 @@
   new: 'return false'
   test: TestAnUnansweredRequestIsPending
 
+- rule: A request without a response is in doubt unless it is pending.
+  file: tabledoubts.go
+  old: 'if row.isUnanswered() && u.outcome != evInfo {'
+  new: 'if false {'
+  test: TestAnUnansweredRequestIsPending
+
+- rule: Increments that all end with their own amounts are in doubt.
+  file: tabledoubts.go
+  old: 'if echoes > 0 {'
+  new: 'if echoes < 0 {'
+  test: TestAmountsThatAreAllRepeatedAreInDoubt
+
 - rule: A paired response of type fail is a failure.
   file: tablepairs.go
   old: 'case word == "fail", word == "info":'

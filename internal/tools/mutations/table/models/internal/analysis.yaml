@@ -354,3 +354,9 @@
   old: 'case isDrain && op.Outcome == history.Fail:'
   new: 'case false:'
   test: TestRedeliveryReference
+
+- rule: A total queue whose drain failed may still hold an element.
+  file: total_queue.go
+  old: ' || t.hasFailedDrain'
+  new: ''
+  test: TestTotalQueueReference

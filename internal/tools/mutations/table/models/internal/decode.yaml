@@ -144,3 +144,10 @@
   new: 'if violated && t.has(between(0, 0)) {'
   test: TestRowCountIsNoVersion
   package: internal/pipeline
+
+- rule: Results that the model drops are unchecked even under *=value.
+  file: guesses_unchecked.go
+  old: 'if len(others) == len(stated) {'
+  new: 'if true {'
+  test: TestPassNeverRestsSilentlyOnAnEcho
+  package: internal/pipeline
