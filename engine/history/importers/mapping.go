@@ -211,6 +211,7 @@ func parseMapping(text, order string) (*Mapping, error) {
 	m := &Mapping{columns: map[string][]column{}, words: map[string][]string{}, ops: map[string]string{}, units: map[string]int64{}}
 	m.choices = map[string]string{}
 	m.fields = map[string]string{}
+	var given algo.Repeats
 	for _, part := range logtext.SplitEscaped(text, ',') {
 		sides := logtext.SplitEscaped(part, '=')
 		name, value := strings.TrimSpace(sides[0]), strings.Join(sides[1:], "=")
@@ -218,7 +219,7 @@ func parseMapping(text, order string) (*Mapping, error) {
 			m.holes = append(m.holes, part)
 			continue
 		}
-		if slices.Contains(m.stated, part) { // two holes of a draft may have the same answer
+		if given.Again(name + strings.TrimPrefix(part, sides[0])) { // two holes of a draft may have the same answer
 			continue
 		}
 		m.stated = append(m.stated, part)
