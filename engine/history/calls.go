@@ -11,6 +11,8 @@ type calls struct {
 	hints        hintLists
 	// errorDelays has, by pending operation, how long after the call its error came. It is nil if none is known.
 	errorDelays map[int32]int64
+	// nodeNames has, by the address as it was recorded, the name of a node without secrets.
+	nodeNames map[string]string
 }
 
 // History is what Validate and NewView look at: an *Of or a *Raw.
@@ -29,6 +31,7 @@ func (h *Of[In, Out]) parts() (*About, *calls) {
 		}
 	}
 	about := h.About // h is the caller's, and stays as it is
+	about.Header.ClockError.hideSecrets()
 	rebase(&about, c)
 	absorbClockSteps(&about, c)
 	return &about, c
@@ -55,7 +58,7 @@ func (c *calls) add(process int, f, key, node string, invoke, ret int64, outcome
 	c.invoke, c.ret, c.outcome = append(c.invoke, invoke), append(c.ret, ret), append(c.outcome, outcome)
 	c.f.set(i, c.n, c.room(), f)
 	c.key.set(i, c.n, c.room(), key)
-	c.node.set(i, c.n, c.room(), node)
+	c.setNode(i, node)
 }
 
 // processes numbers the processes of operations densely, in the order in which

@@ -342,7 +342,7 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	case outcome != OK && rec.has(fOut):
 		named := [...]string{Fail: "a fail", Info: "an info"}[outcome]
 		return syntax(rec.at(fOut), `%s operation cannot have "out"; only ok operations have a result`, named)
-	case rec.has(fNode) && h.node.get(int(i)) != "" && rec.str(fNode) != h.node.get(int(i)):
+	case rec.has(fNode) && h.node.get(int(i)) != "" && h.nodeName(rec.str(fNode)) != h.node.get(int(i)):
 		return syntax(rec.at(fNode), "op %d was sent to node %q on line %d, but completes on node %q; the two must match", h.ID(int(i)), h.node.get(int(i)), from.Line, rec.str(fNode))
 	}
 	n.answer(int(i), outcome, rec, when)
@@ -369,7 +369,7 @@ func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 		h.SetRequest(i, request)
 	}
 	if rec.has(fNode) {
-		h.node.set(i, h.n, room, rec.str(fNode))
+		h.setNode(i, rec.str(fNode))
 	}
 }
 

@@ -73,7 +73,7 @@ func (r *Recorder) Call(c Called) {
 		b = appendQuoted(append(b, `,"f":`...), c.F)
 		b = appendField(b, "key", c.Key.Text())
 		b = appendField(b, "in", c.In.Text())
-		b = appendString(b, "node", c.Node)
+		b = appendString(b, "node", redact.Node(c.Node))
 		return append(strconv.AppendInt(append(b, `,"time":`...), c.Time, 10), "}\n"...)
 	})
 }

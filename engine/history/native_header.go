@@ -60,7 +60,7 @@ var headerFields = []headerField{
 	textField("sessions", func(h *Header) *string { return &h.Sessions }, SessionsByClient, SessionsByProcess),
 	{"nodes", func(h *Header, v Value) (err error) {
 		h.Nodes, err = stringList(v, "a list of strings")
-		h.Nodes = algo.Map(h.Nodes, redact.Own) // a node may be named by its URL
+		h.Nodes = algo.Map(h.Nodes, redact.Node)
 		return err
 	}, func(h *Header) string { return listText(h.Nodes) }},
 	{"seed", func(h *Header, v Value) error {
@@ -223,6 +223,7 @@ func readClockError(h *Header, v Value) error {
 		node, _ := m.Key.Str()
 		h.ClockError.ByNode[node] = n
 	}
+	h.ClockError.hideSecrets()
 	return nil
 }
 

@@ -70,7 +70,7 @@ func (h *Raw) Set(i int, op *Op[Value, Value]) {
 	h.SetTimes(i, op.Invoke, op.Return)
 	h.f.set(i, h.n, h.room(), op.F)
 	h.key.set(i, h.n, h.room(), op.Key)
-	h.node.set(i, h.n, h.room(), op.Node)
+	h.setNode(i, op.Node)
 	h.rest(i, op)
 }
 
@@ -175,7 +175,7 @@ func (h *Raw) Details(i int) (node, errText string, hints []Hint) {
 
 // SetDetails replaces the Node, Error and Hints of operation i.
 func (h *Raw) SetDetails(i int, node, errText string, hints []Hint) {
-	h.node.set(i, h.n, h.room(), node)
+	h.setNode(i, node)
 	h.setError(i, errText)
 	h.hints.set(i, h.n, h.room(), hints)
 }

@@ -4,6 +4,8 @@ package history
 // Drivers often quote their connection string in an error.
 
 import (
+	"strings"
+
 	"pinyon/internal/algo"
 	"pinyon/internal/redact"
 )
@@ -14,6 +16,41 @@ func (h *Raw) setError(i int, text string) {
 		text = redact.Recorded(text)
 	}
 	h.errors.set(i, h.n, h.room(), text)
+}
+
+// setNode stores the node of operation i, which may be named by an address with a password.
+func (c *calls) setNode(i int, recorded string) { c.node.set(i, c.n, c.room(), c.nodeName(recorded)) }
+
+// nodeName returns the name of a node without secrets. It searches each address only once.
+func (c *calls) nodeName(recorded string) string {
+	if !redact.MayBeAddress(recorded) {
+		return recorded
+	}
+	name, isKnown := c.nodeNames[recorded]
+	if !isKnown {
+		if c.nodeNames == nil {
+			c.nodeNames = map[string]string{}
+		}
+		name = redact.Node(recorded)
+		c.nodeNames[strings.Clone(recorded)] = name
+	}
+	return name
+}
+
+// hideSecrets gives the nodes the names that their operations have. It replaces the map, which may be a caller's.
+func (e *ClockError) hideSecrets() {
+	if e.ByNode == nil {
+		return
+	}
+	byName := map[string]int64{}
+	for recorded, bound := range e.ByNode {
+		name := redact.Node(recorded)
+		if other, isKnown := byName[name]; isKnown { // two addresses differ only in their passwords
+			bound = max(bound, other)
+		}
+		byName[name] = bound
+	}
+	e.ByNode = byName
 }
 
 // WithoutSecrets returns the note with any passwords hidden.

@@ -134,7 +134,7 @@ func (c typedCalls[In, Out]) Invoke(i int) int64 { return c.ops[i].Invoke }
 func (c typedCalls[In, Out]) Return(i int) int64 { return c.ops[i].Return }
 
 func (c typedCalls[In, Out]) Details(i int) (node, errorText string, hints []history.Hint) {
-	return c.ops[i].Node, redact.Recorded(c.ops[i].Error), c.ops[i].Hints
+	return redact.Node(c.ops[i].Node), redact.Recorded(c.ops[i].Error), c.ops[i].Hints
 }
 
 // F is the name of operation i. If it has none, the first word of the model's text for it stands in.

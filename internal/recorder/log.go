@@ -225,9 +225,9 @@ func (c *Client[In, Out]) end(op *entry[In, Out], out Out, err error) {
 func (c *Client[In, Out]) SetNode(name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.node = name
+	c.node = redact.Node(name)
 	if c.running {
-		c.extra().node = name
+		c.extra().node = c.node
 	}
 }
 

@@ -16,6 +16,7 @@ func TestAFailureHidesThePasswordInAnError(t *testing.T) {
 	text := failureOf(t, func(t pinyon.TB) {
 		h := pinyon.RecordKV[string, int](t)
 		writer, reader := h.Client(), h.Client()
+		reader.SetNode("postgres://app:hunter2@replica")
 		writer.Put("x", 1, succeeds)
 		writer.Put("x", 2, func() error { return errWithPassword })
 		reader.Get("x", finds(2))

@@ -18,7 +18,7 @@ var (
 	// as "pass" and "token".
 	secretParameter = lazyregexp.New(`(?i)` + secretWords + `|auth$|properties`)
 	// secretVariable matches the name of an environment variable that holds a secret.
-	secretVariable = lazyregexp.New(`(?i)PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|APIKEY` +
+	secretVariable = lazyregexp.New(`(?i)PASSW|PASSPHRASE|SECRET|TOKEN|JWT$|CREDENTIAL|APIKEY` +
 		`|(?:(?:^|_|DB|PG)PASS|_PWD?|_AUTH|_KEY|_KEY_ID)_?\d*$`)
 	// locationVariable matches the name of a variable that only says where a secret is, such as VAULT_TOKEN_FILE.
 	locationVariable = lazyregexp.New(`(?i)_(?:FILE|PATH|DIR|URL|URI|ENDPOINT)$`)

@@ -81,6 +81,14 @@ func Field(name, value string) string {
 	return Recorded(value)
 }
 
+// Cell is Recorded for a cell of a table, which counts as following the name of its column.
+func Cell(column, text string) string {
+	if hidden, keepsName := strings.CutPrefix(Recorded(column+"="+text), column+"="); keepsName {
+		return hidden
+	}
+	return Mask
+}
+
 // maxRelayedLine is the number of bytes after which Relay drops the rest of a line.
 const maxRelayedLine = 64 << 10
 

@@ -16,7 +16,7 @@ import (
 const (
 	// secretName matches the whole name of a flag, a variable or a field that holds a secret. Only the last word
 	// counts, so that --password-file and --max-tokens do not match.
-	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|passcode|pwd|secret|token|credentials?|authorization|cookie` +
+	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|passcode|pwd|secret|token|jwt|credentials?|authorization|cookie` +
 		`|signature|(?:` + secretKeys + `)[-_. ]?key)` +
 		`|(?:[\w.-]*[-_.]|require|master|db|pg)?(?:pass|pw|auth))`
 	// secretKeys are the words that make a key a secret, and not the key of an operation.
@@ -43,8 +43,6 @@ var (
 		lazyregexp.New(`(?i)(?:^|[^\w./-]|` + escapedGap + `)` + secretName +
 			`(?:\\*["']? *(?::|=>) *(?:b?\\*["'])?(?:(?:bearer|basic) )?()[^\s\\"']|\\*"? ()\\*["'])`),
 	}
-	// driverAddress matches an address for Go's MySQL driver, such as ann:X@tcp(host). The group is the password.
-	driverAddress = lazyregexp.New(`:(\S+)@(?:tcp|unix)\(`)
 	// shellWord matches a plain or quoted word at the start of a text, if a space or the end follows it, perhaps after
 	// the punctuation that closes a quotation. The group that takes part is the word. Its length is limited, so that
 	// many names in a text without spaces do not each search all of it.
@@ -58,7 +56,7 @@ var (
 	// namedHints has a part of each match of secretStarts, clientFamilies and nameInFreeText, in lower case. The
 	// names of keys are left out, since most errors that say "key" have no secret.
 	namedHints = []string{"pass", "pw", "secret", "token", "credential", "auth", "cookie", "signature",
-		"bearer", "identified", "-u", "-su", "-p", "-a", "@tcp(", "@unix("}
+		"bearer", "identified", "jwt", "-u", "-su", "-p", "-a"}
 	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
 	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
 	// proseName matches the end of a name that may also be a word of a sentence, as in "no pass: ...".
@@ -101,16 +99,10 @@ func mayNameSecret(text string) bool {
 	return slices.ContainsFunc(namedHints, has) || has("key") && slices.ContainsFunc(strings.Split(secretKeys, "|"), has)
 }
 
-// findAnnounced returns the secrets that follow secretStarts, and the passwords of drivers and clients. They may
-// overlap.
+// findAnnounced returns the secrets that follow secretStarts, and the passwords of clients. They may overlap.
 func findAnnounced(text string) (values []namedValue) {
 	for _, pattern := range secretStarts {
 		values = append(values, findAfter(pattern(), text, 0)...)
-	}
-	for _, at := range driverAddress().FindAllStringSubmatchIndex(text, -1) {
-		if !isPlaceholder(text[at[2]:at[3]]) {
-			values = append(values, namedValue{start: at[2], end: at[3]})
-		}
 	}
 	return append(values, findClientPasswords(text)...)
 }
@@ -204,6 +196,11 @@ func namedAmong(arguments []string) (secrets []string) {
 	for i, argument := range arguments {
 		if mayNameSecret(argument) { // it may be a script, or a connection string
 			secrets = append(secrets, secretsAt(argument, findAnnounced(argument))...)
+		}
+		for _, password := range findPasswords(argument) {
+			if !isPlaceholder(password.in(argument)) {
+				secrets = append(secrets, password.in(argument))
+			}
 		}
 		parts := namedArgument().FindStringSubmatch(argument)
 		if parts == nil {

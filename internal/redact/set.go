@@ -58,6 +58,9 @@ type match struct {
 	distinctive bool // it is very unlikely to be a coincidence
 }
 
+// in returns the part of the text that m is.
+func (m match) in(text string) string { return text[m.start:m.end] }
+
 // NewSet returns the set of the listed secrets.
 func NewSet(secrets []string) *Set { return newSet(secrets, nil) }
 

@@ -17,7 +17,7 @@ import (
 // refused as a store's address, and is cut short in any other text.
 
 // secretWords are parts of the names of parameters that hold secrets.
-const secretWords = `pass|pwd|secret|token|signature|credential|access.?key`
+const secretWords = `pass|pwd|secret|token|jwt|signature|credential|access.?key`
 
 var (
 	// strayParameter matches the start of a parameter with any name. A slash is no separator here,
@@ -125,20 +125,21 @@ func DisplayURL(u *url.URL) string {
 var (
 	// quotedURL matches a URL from the end of its scheme, up to a space or a quotation mark.
 	quotedURL = lazyregexp.New(`://[^\s"']+`)
-	// credentialInURL matches the password or a secret parameter in such a URL. The group that takes part is the secret.
-	credentialInURL = lazyregexp.New(`(?i)^://[^:/@]*:([^/]+)@|[?&;][\w.-]*(?:` + secretWords + `)[\w.-]*=([^&;]+)`)
+	// credentialInURL matches a secret parameter in such a URL. The group is the secret.
+	credentialInURL = lazyregexp.New(`(?i)[?&;][\w.-]*(?:` + secretWords + `)[\w.-]*=([^&;]+)`)
 	// shellVariable matches a credential that only names a variable, as in a command for sh -c.
 	shellVariable = lazyregexp.New(`^\$\{?[A-Z_]+\}?$`)
 )
 
-// maskCredentials replaces the password and the secret parameters of each URL in a text by Mask, however the URL is
-// escaped.
+// maskCredentials replaces the password and the secret parameters of each address in a text by Mask, however the
+// address is escaped.
 func maskCredentials(text string) string { return mask(text, findUnescaped(text, findCredentials)) }
 
-// findCredentials returns the password and the secret parameters of each URL in a text.
-func findCredentials(text string) (matches []match) {
-	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "@?;") { // far cheaper than the patterns
-		return nil
+// findCredentials returns the password and the secret parameters of each address in a text.
+func findCredentials(text string) []match {
+	matches := findPasswords(text)
+	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "?&;") { // far cheaper than the patterns
+		return matches
 	}
 	for _, url := range quotedURL().FindAllStringIndex(text, -1) {
 		for _, at := range credentialInURL().FindAllStringSubmatchIndex(text[url[0]:url[1]], -1) {
@@ -152,22 +153,17 @@ func findCredentials(text string) (matches []match) {
 	return matches
 }
 
-var (
-	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character, so in
-	// http://host:80/ann@example.com, all that follows the colon may be one.
-	userPart = lazyregexp.New(`://[^\s"/?:]*(?::[^\s"]*)?@`)
-	// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name
-	// and the value.
-	parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
-)
+// parameter matches a parameter of a URL, without the punctuation that may follow the URL. Its groups are the name and
+// the value.
+var parameter = lazyregexp.New(`[?&#]([\w.\[\]-]+)=([^&]*[^&.,:;)])`)
 
 // findInURLs returns the user part of each URL in a text, and the parameters that may be keys.
 func findInURLs(text string) (matches []match) {
 	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "@?#") { // far cheaper than the patterns
 		return nil
 	}
-	for _, at := range userPart().FindAllStringIndex(text, -1) {
-		matches = append(matches, match{start: at[0] + len("://"), end: at[1] - len("@")})
+	for _, part := range findUserParts(text) {
+		matches = append(matches, part.whole)
 	}
 	for _, url := range quotedURL().FindAllStringIndex(text, -1) {
 		matches = append(matches, findKeys(text[:url[1]], url[0])...)
@@ -177,17 +173,20 @@ func findInURLs(text string) (matches []match) {
 
 // findKeys returns the value of each parameter in text[from:] that is named like a secret or looks like a key.
 func findKeys(text string, from int) (matches []match) {
-	const longestWithDigit, longestWord = 10, 19
 	for _, at := range parameter().FindAllStringSubmatchIndex(text[from:], -1) {
 		name := text[from+at[2] : from+at[3]]
 		start, end := from+at[4], from+at[5]
-		value := text[start:end]
-		looksLikeKey := len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
-		if looksLikeKey || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
+		if looksLikeKey(text[start:end]) || strings.EqualFold(name, "sig") || namedArgument().MatchString(name) {
 			matches = append(matches, match{start: start, end: end})
 		} else {
 			matches = append(matches, findKeys(text[:end], start)...) // a fragment or another query may follow
 		}
 	}
 	return matches
+}
+
+// looksLikeKey reports whether a value is too long to be an ordinary word or name.
+func looksLikeKey(value string) bool {
+	const longestWithDigit, longestWord = 10, 19
+	return len(value) > longestWord || len(value) > longestWithDigit && strings.ContainsAny(value, "0123456789")
 }

@@ -36,11 +36,14 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}
 		v := b.rep.keepHint(op, e)
-		if v != history.Absent && (e.Name == "node" || e.Name == "host") {
+		if v != history.Absent && namesNode(e) {
 			op.Node = reading.Spelling(v)
 		}
 	}
 }
+
+// namesNode reports whether a field of an event says which node was asked.
+func namesNode(field history.Hint) bool { return field.Name == "node" || field.Name == "host" }
 
 // keepHint gives op a field as a hint, and returns the hint's value. It returns Absent if the field says nothing, or
 // if anyHint does not keep it, and counts the latter as dropped. op may then have two hints of that name; see latestHints.
@@ -59,6 +62,9 @@ func (r *Report) keepHint(op *rawOp, field history.Hint) history.Value {
 	}
 	if text, isText := field.Value.Str(); isText && field.Name == "exception" { // Jepsen's second field for an error
 		field.Value = history.String(redact.Recorded(text))
+	}
+	if text, isText := field.Value.Str(); isText && namesNode(field) {
+		field.Value = history.String(redact.Node(text))
 	}
 	v, ok := anyHint(field)
 	if !ok {

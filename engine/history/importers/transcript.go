@@ -5,6 +5,7 @@ package importers
 // nothing here is on its path.
 
 import (
+	"encoding/csv"
 	"slices"
 	"strings"
 	"time"
@@ -48,7 +49,8 @@ type WrittenFile struct {
 	// Statements has the lines of each transaction of a log of statements, by the first of them.
 	Statements map[int32][]int32
 
-	lines []string
+	lines         []string
+	secretColumns map[string]bool // whether each column that was asked about is named like a secret
 }
 
 // WrittenRow is the cells of a row that say what was called and how it ended.
@@ -116,7 +118,9 @@ func (f *WrittenFile) noteRows(r *tableReader) {
 	unused := map[string]bool{}
 	f.UnusedFor = map[string][]string{}
 	f.Rows = map[int32]WrittenRow{}
+	f.secretColumns = map[string]bool{}
 	_ = r.rows(func(row *tableRow) error {
+		f.hideSecretCells(row)
 		name, _ := r.get(row, "f")
 		if r.deriver != nil {
 			_ = r.deriver.derive(row)
@@ -147,6 +151,35 @@ func (f *WrittenFile) noteRows(r *tableReader) {
 	})
 	delete(unused, "")
 	f.UnusedColumns = algo.SortedKeys(unused)
+}
+
+// hideSecretCells rewrites the line of a CSV row if the table has a column such as "password". In JSON and logfmt a
+// field's name stands before its value, so Line recognizes the secret by itself.
+func (f *WrittenFile) hideSecretCells(row *tableRow) {
+	if row.table == nil || !slices.ContainsFunc(row.table.names, f.isSecretColumn) {
+		return
+	}
+	record := algo.Map(row.cells, func(c cell) string { return c.text })
+	for i, name := range row.table.names[:min(len(record), len(row.table.names))] {
+		if f.isSecretColumn(name) {
+			record[i] = redact.Cell(name, record[i])
+		}
+	}
+	var line strings.Builder
+	w := csv.NewWriter(&line)
+	w.Comma = row.table.r.Comma
+	_ = w.WriteAll([][]string{record}) // a Builder takes all text
+	f.lines[row.line-1] = phrase.FirstLine(line.String())
+}
+
+// isSecretColumn reports whether the name of a column says that its cells are secrets.
+func (f *WrittenFile) isSecretColumn(name string) bool {
+	isSecret, isKnown := f.secretColumns[name]
+	if !isKnown {
+		isSecret = redact.Cell(name, "anyValue") == redact.Mask
+		f.secretColumns[name] = isSecret
+	}
+	return isSecret
 }
 
 // paths returns the paths of the columns that columnsOf gives for the names of the mapping.

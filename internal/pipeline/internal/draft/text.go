@@ -141,9 +141,7 @@ func (d *Draft) cite(r importers.SampleRow, column string) string {
 }
 
 // cell is example for a text in a column, whose name may show that it is a secret.
-func cell(column, text string) string {
-	return example(strings.TrimPrefix(redact.Recorded(column+"="+text), column+"="))
-}
+func cell(column, text string) string { return example(redact.Cell(column, text)) }
 
 // escapeName returns the name of an operation as a mapping has it. Secrets go first, since escapes would disguise them.
 func escapeName(name string) string { return logtext.Escape(redact.Recorded(name)) }

@@ -34,3 +34,15 @@
   old: 'inValue(value)...'
   new: 'inValue("")...'
   test: TestSecretsOfVariables
+
+- rule: The password of an address without a scheme is hidden.
+  file: users.go
+  old: 'FindAllStringSubmatchIndex(withoutSchemes, -1)'
+  new: 'FindAllStringSubmatchIndex(withoutSchemes, 0)'
+  test: TestEveryFilterHidesThePasswordBeforeAnAt
+
+- rule: The name of a node keeps a user that is no token, since it may tell two nodes apart.
+  file: users.go
+  old: ' && looksLikeKey(part.whole.in(name))'
+  new: ''
+  test: TestNodesKeepWhatTellsThemApart
