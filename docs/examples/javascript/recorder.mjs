@@ -23,7 +23,7 @@ function isOpaque(value) {
 }
 
 /**
- * Writes a BigInt exactly, a Date as Unix nanoseconds, and bytes as a string with one character for each.
+ * Writes a BigInt exactly, an instant as Unix nanoseconds, and bytes as a string with one character for each.
  * @this {Record<string, unknown>}
  * @param {string} field
  * @param {unknown} value
@@ -32,9 +32,12 @@ function replacer(field, value) {
   const raw = this[field]; // The argument has been through the method toJSON already.
   // Spanner's PreciseDate is a Date whose method getFullTime has the nanoseconds.
   if (types.isDate(raw)) return mark + (Object(raw).getFullTime?.() ?? BigInt(raw.getTime()) * 1_000_000n) + mark;
+  // Of the types of Temporal, only Instant and ZonedDateTime are instants. The others are refused.
+  const isTemporal = Object.prototype.toString.call(raw).startsWith("[object Temporal.");
+  if (isTemporal && "epochNanoseconds" in Object(raw)) return mark + Object(raw).epochNanoseconds + mark;
   if (types.isAnyArrayBuffer(raw)) return Buffer.from(raw).toString("latin1");
   if (ArrayBuffer.isView(raw)) return Buffer.from(raw.buffer, raw.byteOffset, raw.byteLength).toString("latin1");
-  if (isOpaque(value)) {
+  if (isTemporal || isOpaque(value)) {
     throw new TypeError(`cannot record ${String(value)} in the field "${field}"; convert it to a value that JSON has`);
   }
   const isLong = Object(value).__isLong__ === true; // MongoDB's driver and gRPC have such a class for 64 bits.

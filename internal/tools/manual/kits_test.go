@@ -184,8 +184,8 @@ func TestValuesAndTimesOfTheRecorders(t *testing.T) {
 			t.Errorf("the call is recorded at %v, when the program was not running", called)
 		}
 		want := `[0.10000000000000000001,1700000000123000000,{"k":"aÿ"}]`
-		if k == javascript { // it has no decimals, but several types for bytes
-			want = `[0.1,1700000000123000000,{"k":"aÿ"},"aÿ","aÿ",{}]`
+		if k == javascript { // it has no decimals, but several types for bytes and instants
+			want = `[0.1,1700000000123000000,{"k":"aÿ"},"aÿ","aÿ",{},1700000000123456789,1700000000123456789]`
 		}
 		if got := h.Out(0).Text(); got != want || h.Request(0) != history.String("r") {
 			t.Errorf("got %s for request %s, want %s for r", got, h.Request(0).Text(), want)

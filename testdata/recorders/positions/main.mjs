@@ -57,3 +57,4 @@ await record("long", "commit_ts", new Long(1700000000, 2), new Long(1700000000, 
 await record("integer", "commit_ts", 2n ** 64n + 1n, 2n ** 64n, null);
 await record("instant", "commit_ts", new Date(1700000000002), new Date(1700000000001));
 await record("precise", "commit_ts", new PreciseDate(1700000000000000002n), new PreciseDate(1700000000000000001n));
+await record("temporal", "commit_ts", new Temporal.Instant(1700000000000000002n), new Temporal.Instant(1700000000000000001n));
