@@ -80,13 +80,18 @@ func (p Pass) rewritesOnlySameValues() bool {
 	}
 	clock := v.Clock().Exact()
 	firstToReturn := map[int32]int32{} // by key
+	type writer struct{ key, process int32 }
+	hasWritten := map[writer]bool{}
 	for _, x := range algo.Filter(order.ByReturn(v), func(x int32) bool { return isWrite(x) && !v.Info[x] }) {
 		first, isWritten := firstToReturn[v.Key[x]]
+		// Two writes of one process follow each other even if their times are equal.
+		own := writer{key: v.Key[x], process: v.Process[x]}
 		if !isWritten {
 			firstToReturn[v.Key[x]] = x
-		} else if v.NoRealTime() || v.Process[first] == v.Process[x] || clock.ReturnedBefore(int(first), int(x)) {
+		} else if v.NoRealTime() || hasWritten[own] || clock.ReturnedBefore(int(first), int(x)) {
 			return true
 		}
+		hasWritten[own] = true
 	}
 	return false
 }
