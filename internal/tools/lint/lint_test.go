@@ -58,6 +58,7 @@ func TestLint(t *testing.T) {
 	t.Run("drop-in", func(t *testing.T) { lintDropIn(t, files) })
 	t.Run("directories", func(t *testing.T) { lintListedDirectories(t) })
 	t.Run("recompilation", lintRecompilation)
+	t.Run("sync.Map", func(t *testing.T) { lintSyncMaps(t, fset, files) })
 	t.Run("yaml", func(t *testing.T) { lintYAML(t, files) })
 	t.Run("docs", func(t *testing.T) { lintDocs(t, fset, files) })
 	t.Run("citations", func(t *testing.T) { lintCitedFiles(t, files) })

@@ -5,6 +5,10 @@ package lint
 // every package that those tests import and that depends on the package under test.
 
 import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"maps"
 	"regexp"
 	"slices"
@@ -57,5 +61,42 @@ func TestOnlyPackagesInBetweenCountAsRecompiled(t *testing.T) {
 	got := recompiledPackages(listing)
 	if len(got) != 1 || !slices.Equal(got["m/a"], []string{"m/b"}) {
 		t.Errorf("got %v, want only m/b for m/a", got)
+	}
+}
+
+// widelyImported matches the files of the packages whose types most other packages use.
+var widelyImported = regexp.MustCompile(`^(engine|consistency|oracles|internal/pipeline)/`)
+
+// lintSyncMaps refuses a sync.Map in a widely used struct. That type is generic inside, so each package that can reach
+// the struct compiles it again. In history.View, that would be 9% of a build.
+func lintSyncMaps(t *testing.T, fset *token.FileSet, files []source) {
+	for _, f := range files {
+		if f.test || !widelyImported.MatchString(f.path) {
+			continue
+		}
+		for _, field := range syncMapFields(f.file) {
+			t.Errorf("%s: a sync.Map here slows every build; give the field an interface type", fset.Position(field.Pos()))
+		}
+	}
+}
+
+// syncMapFields returns the fields and parameters whose type has a sync.Map.
+func syncMapFields(file *ast.File) (fields []*ast.Field) {
+	for node := range ast.Preorder(file) {
+		if field, isField := node.(*ast.Field); isField && strings.HasSuffix(types.ExprString(field.Type), "sync.Map") {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+func TestSyncMapsAreFoundInFields(t *testing.T) {
+	const text = "package p; type a struct{ m *sync.Map; sync.Map; sync.Mutex }; var m = new(sync.Map)"
+	file, err := parser.ParseFile(token.NewFileSet(), "", text, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := len(syncMapFields(file)); got != 2 {
+		t.Errorf("found %d fields, want 2", got)
 	}
 }
