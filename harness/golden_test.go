@@ -199,7 +199,7 @@ func checkRunFiles(t *testing.T, dir string) {
 	delete(summary, "notices")
 	delete(summary, "caveat")
 	delete(summary, "warnings")
-	if keys := strings.Join(algo.SortedKeys(summary), " "); keys != "replicas statistics" {
-		t.Errorf("summary.json has the keys %s, want only replicas and statistics", keys)
+	if keys := strings.Join(algo.SortedKeys(summary), " "); keys != "history_lines replicas statistics" {
+		t.Errorf("summary.json has the keys %s, want only history_lines, replicas and statistics", keys)
 	}
 }
