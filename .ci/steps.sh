@@ -8,10 +8,12 @@ step-install() {
 	go mod download -C internal/testkit/thirdparty
 	# Steps that run at the same time would each build this, and one could start the file while another still writes it.
 	go -C .ci/tools tool -n stricttest >/dev/null
+	# cgo and the race detector need gcc. The manual has examples for jq, Java and Rust.
 	local program missing=()
-	for program in gcc git python3 redis-server; do # cgo and the race detector need gcc
+	for program in gcc git python3 redis-server jq rustc; do
 		command -v $program >/dev/null || missing+=("$program")
 	done
+	command -v javac >/dev/null || missing+=(default-jdk-headless)
 	((${#missing[@]})) || return 0
 	if [ "$(id -u)" = 0 ] && apt-get update -qq; then
 		DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends libc6-dev "${missing[@]}" >/dev/null &&
@@ -44,10 +46,11 @@ prepare() {
 	if [ -f ../shared/inputs/CASES.tsv ]; then
 		export PINYON_INPUTS=${PINYON_INPUTS-$(realpath ../shared/inputs)}
 	fi
-	# Add no flag here that changes what the compiler writes, such as -gcflags, -tags or -trimpath: the steps would then
-	# share no cache with the builds that a developer makes by hand. These two do not change it. The first leaves vet
-	# to the step "lint", and the second lets the compiler and the linker collect their garbage less often.
+	# The first flag leaves vet to the step "lint", and the second lets the compiler and the linker collect their garbage
+	# less often. Neither changes what the compiler writes, so the steps share Go's cache with a developer's own builds.
 	GOFLAGS="$(go env GOFLAGS) -vet=off '-toolexec=env GOGC=400'"
+	# A CI server has no such builds, and nobody debugs there. Without debugging data, compiling takes a tenth less.
+	[ "${CI:-}" != true ] || GOFLAGS+=' -gcflags=all=-dwarf=false'
 	export GOFLAGS
 }
 

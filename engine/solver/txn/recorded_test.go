@@ -3,7 +3,6 @@ package txn_test
 import (
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -24,6 +23,7 @@ var manifestLevels = []string{
 
 // TestRecorded compares verdicts with those of other tools, and verifies most proofs.
 func TestRecorded(t *testing.T) {
+	effort.Slow(t)
 	dir := dataset.Dir(t, dataset.Transactions)
 	manifest, err := os.ReadFile(filepath.Join(dir, "MANIFEST.tsv"))
 	if err != nil {
@@ -36,9 +36,6 @@ func TestRecorded(t *testing.T) {
 			path := filepath.Join(dir, row[0])
 			if _, err := os.Stat(path); err != nil {
 				t.Skip("it is generated on demand")
-			}
-			if n, _ := strconv.Atoi(row[2]); n > 2500 && !effort.Thorough() {
-				t.Skip("long; set PINYON_THOROUGH=1")
 			}
 			r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Model: row[1], Level: "read-committed"})
 			if err != nil {

@@ -198,6 +198,7 @@ func (s *generated) Remove(_ context.Context, round int) (Removal, error) {
 func (s *generated) Release(context.Context, int) error { return nil }
 
 func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
+	effort.Slow(t)
 	var planted, correct, undecided, shrunk int
 	for seed := range uint64(effort.Cases(30, 3000)) {
 		protections := []string{"lock", "refuse"}
@@ -276,6 +277,7 @@ func (s *sampling) Read(ctx context.Context, round int) ([]Reply, error) {
 }
 
 func TestARareRandomFlagIsSeldomTakenForARace(t *testing.T) {
+	effort.Slow(t)
 	runs := effort.Cases(300, 10_000)
 	for _, share := range []float64{0.01, 0.02, 0.03, 0.1} {
 		verdicts := map[spec.Kind]int{}
@@ -438,6 +440,7 @@ func (s flaky) Play(ctx context.Context, p Plan) ([]Reply, error) {
 }
 
 func TestChanceErrorsAreNeitherRacesNorNoise(t *testing.T) {
+	effort.Slow(t)
 	for seed := range uint64(effort.Cases(15, 1000)) {
 		result, err := Find(t.Context(), flaky{generate(seed, "lock"), seed%2 == 0}, Options{Rounds: 8})
 		if err != nil || result.Verdict() != spec.Consistent || slices.Contains(result.Noise, "all.total") {

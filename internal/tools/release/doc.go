@@ -9,11 +9,11 @@
 // At the root of a clone with no uncommitted changes, where HOST/PATH is where the
 // repository is hosted:
 //
-//	PINYON_THOROUGH=1 go test -count=1 ./internal/tools/release
+//	go test -count=1 ./internal/tools/release
 //	go run ./internal/tools/release v0.3.0 HOST/PATH
 //	git push origin v0.3.0 v0.3.0-src kvstores/adapters/v0.3.0
 //
-// The test installs a release in every way, and is part of .ci/deep, which should pass first.
+// The test installs a release in every way, and is part of .ci/run. That and .ci/deep should pass first.
 // Afterwards run .ci/baseline on the -src tag, so that later versions go on opening its files
 // (testdata/compat/README.md). Versions are v0.x.y or v1.x.y, without a suffix.
 // A release consists of:

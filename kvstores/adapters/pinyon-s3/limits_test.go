@@ -53,9 +53,7 @@ func (l *keyLimit) serve(next http.Handler) *httptest.Server {
 
 // Package probe has quick forms of this test, in simulated time.
 func TestOneWritePerSecondLeavesNothingUntested(t *testing.T) {
-	if !effort.Thorough() {
-		t.Skip("each probe waits for a minute, so it runs only with PINYON_THOROUGH=1")
-	}
+	effort.Slow(t) // each probe waits for a minute
 	for name, limit := range map[string]*keyLimit{
 		"429":      {status: 429, code: "TooManyRequests"},
 		"SlowDown": {status: 503, code: "SlowDown"},
