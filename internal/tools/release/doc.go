@@ -9,7 +9,7 @@
 // At the root of a clone with no uncommitted changes, where HOST/PATH is where the
 // repository is hosted:
 //
-//	go test -count=1 ./internal/tools/release
+//	PINYON_THOROUGH=1 go test -count=1 ./internal/tools/release
 //	go run ./internal/tools/release v0.3.0 HOST/PATH
 //	git push origin v0.3.0 v0.3.0-src kvstores/adapters/v0.3.0
 //

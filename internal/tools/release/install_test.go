@@ -43,7 +43,9 @@ func TestLostUpdate(t *testing.T) { count(t, 1, 1) }
 // TestInstall releases a copy of this checkout and uses it in every way that
 // docs/tutorial/installing.md and the package comment describe, without a network.
 func TestInstall(t *testing.T) {
-	effort.Slow(t) // it compiles Pinyon three times
+	if !effort.Thorough() {
+		t.Skip("compiles Pinyon three times; it runs with PINYON_THOROUGH=1")
+	}
 	t.Setenv("GOPROXY", "off")
 	if _, err := run(".", nil, "go", "mod", "download"); err != nil {
 		t.Skip("dependencies are missing from the module cache; run go mod download:", err)
