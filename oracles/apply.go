@@ -15,6 +15,7 @@ import (
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
 func (d *document) order(v *history.View, r *order.Rules) error {
+	v = d.withoutMarkers(v, r)
 	d = d.withStarts(v, r)
 	if d.design.hasOneLog {
 		return d.addParts(v, r)

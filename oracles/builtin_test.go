@@ -3,6 +3,7 @@ package oracles
 import (
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -140,6 +141,7 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 			var count, found [2]int
 			for range *builtinRuns {
 				v := hinted(r, withoutStarts(info.Hints), 8)
+				v.Hints = withoutPossibleMarkers(v, info)
 				x, errX := apply(file, v)
 				y, errY := apply(native, v)
 				if errX != nil || errY != nil {
@@ -231,4 +233,15 @@ func described(v *history.View) string {
 // TestStartTimestampsAgreeWithAllOrders has the reference for it.
 func withoutStarts(hints []string) []string {
 	return slices.DeleteFunc(slices.Clone(hints), func(name string) bool { return name == "start_ts" })
+}
+
+// withoutPossibleMarkers returns the hints of v without those that only the built-in oracle may take for markers. A file
+// takes every number as it is.
+func withoutPossibleMarkers(v *history.View, info Info) history.Columns {
+	return v.Hints.Without(func(op int32) bool {
+		return slices.ContainsFunc(info.Hints, func(name string) bool {
+			n, isInt := v.Hints[name].Int(op)
+			return isInt && (n == math.MaxInt64 || n <= 0 && info.Name == "commit-order")
+		})
+	})
 }

@@ -38,6 +38,8 @@ type document struct {
 	// servesAnyLog and ordersCommits say that the oracle serves many stores with a log, or with transactions. These
 	// differ in further ways, which strictAssumptions lists.
 	servesAnyLog, ordersCommits bool
+	// knowsMarkers is set for a built-in oracle; see withoutMarkers. A user's oracle takes every number as it is.
+	knowsMarkers bool
 	// hasStarts says that the history at hand has start timestamps; see withStarts.
 	hasStarts bool
 	// inGo says that the oracle was not read from a file, so that nobody knows its parts by their keys.

@@ -55,6 +55,7 @@ func native(name, doc string, hints []string, adds ...func(*history.View, *order
 // numberedBy makes an entry of the registry from a document, for a store that numbers its operations.
 func numberedBy(name, doc string, hints []string, d document) builtin {
 	d.inGo = true
+	d.knowsMarkers = true
 	if d.positionsReads() {
 		d.design.reads = readsExact
 	}

@@ -122,6 +122,8 @@ func (g *run) hint(name string, i, writes, seen, replica int64, insts []int64) (
 		return history.Array(vs...), true
 	}
 	switch name {
+	case "commit_ts": // noise must not make it negative, which would be a marker
+		return number(2 + writes)
 	case "mod_revision", "mzxid":
 		return number(seen)
 	case "instance", "seq", "timestamp":
