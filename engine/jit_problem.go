@@ -91,7 +91,7 @@ func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 	if j.Eager {
 		p.Read = v.Read
 	}
-	rest := j.rulesWithoutExpiry()
+	rest := withoutOverdueByKey(j.rulesWithoutExpiry())
 	if in, out, ok := order.Intervals(rest); ok {
 		p.Clocks = jit.RealTime(in, out)
 	} else {
@@ -114,6 +114,7 @@ func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 			p.Clocks = append(p.Clocks, jitClocks(clocksByLimit[mayMiss], mayMiss)...)
 		}
 	}
+	j.addBoundsByKey(&p)
 	return p
 }
 

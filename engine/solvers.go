@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/solver/sums"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // hasRevisions reports whether the model describes its revisions, and the general search would have a lot to try.
@@ -84,10 +85,16 @@ func (j *job) failsAtZero(line []int32) bool {
 
 // byCells runs a solver that takes hard order as clocks and explicit edges.
 func (j *job) byCells(solve func(r *order.Rules) spec.Part) plan.Outcome {
-	hard, ok := j.graph().Sparse()
+	overdue := algo.Filter(j.Rules.Hard, isOverdueByKey) // these are explicit edges already
+	rest := j
+	if len(overdue) > 0 {
+		rest = newJob(Task{Rules: withoutOverdueByKey(j.Rules), Budget: j.Budget})
+	}
+	hard, ok := rest.graph().Sparse()
 	if !ok {
 		return plan.CannotTell("a pending operation precedes another")
 	}
+	hard = append(hard, overdue...)
 	part := solve(&order.Rules{View: j.Rules.View, Hard: hard})
 	if part.Kind == spec.Unknown && part.Reason == "" {
 		part.Budget = j.Budget.Why(part.States)

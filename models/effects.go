@@ -64,7 +64,7 @@ func (w *wholeStore) effect(in *storeIn, out *history.Value) history.Effect {
 	if !onKey.SpansKeys {
 		onKey.Effect = w.oneKey.Effect(in.KVIn, out)
 	}
-	return history.Effect{Change: onKey.Change, Removal: history.Keeps, SeesPart: true, OnKey: onKey}
+	return history.Effect{Change: onKey.Change, Removal: history.Keeps, SeesPart: true, OnKey: onKey, Keys: storeKeys(in)}
 }
 
 // etcdEffect returns the effect of a request on the whole store. Granting or revoking a lease gets a revision only if
@@ -83,6 +83,7 @@ func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 	mayTakeElse := succeeded != history.True && (in.Compare.Len() > 0 || !mayTakeThen)
 	results, _ := answer.Get("results").Elems()
 	effect := history.Effect{Removal: history.Keeps, SeesPart: true, Incidental: in.Lease != history.Absent}
+	effect.Keys = etcdKeys(in, mayTakeThen, mayTakeElse)
 	alwaysPuts := (!mayTakeThen || puts(in.Then)) && (!mayTakeElse || puts(in.Else))
 	if alwaysPuts || deletedSome(answer) || slices.ContainsFunc(results, deletedSome) {
 		effect.Change = history.Changes
@@ -94,7 +95,7 @@ func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 func directoryEffect(in *dirIn, _ *dirOut) history.Effect {
 	onKey := &history.KeyEffect{Key: in.dir, SpansKeys: in.f == "rename" && in.to.dir != in.dir}
 	onKey.SeesPart = true
-	return history.Effect{SeesPart: true, OnKey: onKey}
+	return history.Effect{SeesPart: true, OnKey: onKey, Keys: directoryKeys(in)}
 }
 
 // versionedEffect returns the effect of an operation of versioned-kv. A put that succeeds raises the version.

@@ -12,6 +12,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -291,6 +292,7 @@ func (m *mixture) makeView(h *history.Raw) {
 	v.In, v.Out = h.Recorded(v)
 	v.Effects = m.effect
 	v.InitialOf = m.initialOf
+	v.JoinedKeys = sync.OnceValue(m.joinedKeys)
 	v.CanonicalF = slices.Clone(v.FName)
 	m.view = v
 	m.ownKey = map[string]string{}

@@ -61,6 +61,9 @@ func decide(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool,
 		return decideAll(s, d, extra, limit)
 	}
 	d = leveldef.ForHistory(d, s.View)
+	if d.Versions > 1 && s.View.JoinsKeys() { // only that form counts the versions of each key
+		d = leveldef.WithHints(d)
+	}
 	hard, err := d.Order(s.View, extra)
 	if err != nil {
 		return false, nil, err

@@ -39,6 +39,8 @@ type Effect struct {
 	OnCells *CellEffect
 	// OnKey is set for every operation of a model that may make one object of several keys.
 	OnKey *KeyEffect
+	// Keys is set for every operation of a model whose object consists of several keys.
+	Keys *KeyUse
 
 	_ struct{}
 }

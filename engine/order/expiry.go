@@ -37,6 +37,9 @@ func OwnExpiry(v *history.View, limitOf func(x int32) int64, levelOrder func(*hi
 	}
 	var sources []Source
 	for _, s := range r.Hard {
+		if s.onAllKeys != nil {
+			s.Relation = s.onAllKeys
+		}
 		realTime, isClock := s.Relation.(*Clock)
 		if !isClock || s.Name != RealTimeName {
 			continue

@@ -96,9 +96,10 @@ type Source struct {
 	// NamesSources strengthens SeenBy: a write that the relation puts before such a read is the very one that it saw.
 	NamesSources bool
 
-	seenBy   *Filter // see SeenBy; a pointer keeps Source comparable
-	function *Pair   // the hard order of the Comparison from which the relation was derived, or nil
-	span     *Span   // from which RealTime made the relation, if that moves calls in a history ordered by its lines
+	onAllKeys *Clock  // the clock from which OnCommonKeys has taken the relation, or nil
+	seenBy    *Filter // see SeenBy; a pointer keeps Source comparable
+	function  *Pair   // the hard order of the Comparison from which the relation was derived, or nil
+	span      *Span   // from which RealTime made the relation, if that moves calls in a history ordered by its lines
 }
 
 // Function returns the answers of the Comparison from which s was derived, or nil. Unlike the edges of s, these include

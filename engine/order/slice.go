@@ -44,6 +44,7 @@ func sliceAll(sources []Source, keep []int32) []Source {
 	for i, s := range sources {
 		out[i] = s
 		out[i].function = nil // it takes the positions of the whole
+		out[i].onAllKeys = nil
 		out[i].Positions = s.Positions.slice(keep)
 		out[i].Starts = s.Starts.slice(keep)
 		if s.seenBy != nil {

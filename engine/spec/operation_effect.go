@@ -156,6 +156,10 @@ func (m *untyped) derivedEffect(c call) (effect history.Effect) {
 	if m.cellSteps != nil {
 		m.addEffectOfAdditions(&effect, c)
 	}
+	isOneValue := m.countUse != nil || m.holds != nil
+	if m.cellSteps != nil && !isOneValue {
+		effect.Keys = m.keyUseOfSteps(m.cellSteps(nil, c))
+	}
 	effect.SeesWhole = m.countUse != nil && m.countUse(c).Kind == CountRead
 	hasParts := m.cellSteps != nil || m.memberUse != nil || m.access != nil
 	effect.SeesPart = hasParts && !effect.SeesWhole && effect.Finds == history.Absent
@@ -273,8 +277,9 @@ func (m *untyped) certainlyChanges(c call) bool {
 // transactionEffect is derivedEffect for a transaction. Its object is the whole database, which it never removes.
 func (m *untyped) transactionEffect(c call) history.Effect {
 	cells := &history.CellEffect{}
+	steps, areComplete := m.cellSteps(nil, c)
 	effect := history.Effect{Removal: history.Keeps, SeesPart: true, OnCells: cells}
-	steps, _ := m.cellSteps(nil, c)
+	effect.Keys = m.keyUseOfSteps(steps, areComplete)
 	for _, s := range steps {
 		switch {
 		case s.Kind == CellRead || s.Kind == CellReadList:

@@ -207,7 +207,19 @@ func (p *piece) times(placed []int32) error {
 		// With two clocks that disagree, there is no latest.
 		return p.pairs(placed, func(a, b int32) bool { return p.Timely(v, a, b) })
 	}
-	latest := map[kin]int32{}
+	// If an object has several keys, a read is also listed under each of its own, since only their writes precede it.
+	type kinOnKey struct {
+		kin
+		joinedKey int32
+	}
+	joinedKeys := func(x int32, k kin) []int32 {
+		const anyKey = -1
+		if !k.read || !v.JoinsKeys() {
+			return []int32{anyKey}
+		}
+		return append([]int32{anyKey}, v.KeysOf(x)...)
+	}
+	latest := map[kinOnKey]int32{}
 	nodes := p.nodes()
 	for _, x := range placed {
 		for i := range 4 * int(nodes) * len(promises) {
@@ -215,13 +227,17 @@ func (p *piece) times(placed []int32) error {
 			if p.followsOwnKey(k) {
 				k.key = v.Key[x]
 			}
-			if early, ok := latest[k]; ok && p.InTime(v, x, early) {
-				return p.misplaced(x, early)
+			for _, key := range joinedKeys(x, k) {
+				if early, ok := latest[kinOnKey{k, key}]; ok && p.InTime(v, x, early) {
+					return p.misplaced(x, early)
+				}
 			}
 		}
 		k := p.kinOf(x)
-		if old, ok := latest[k]; !ok || v.Call[x] > v.Call[old] {
-			latest[k] = x
+		for _, key := range joinedKeys(x, k) {
+			if old, ok := latest[kinOnKey{k, key}]; !ok || v.Call[x] > v.Call[old] {
+				latest[kinOnKey{k, key}] = x
+			}
 		}
 	}
 	return nil

@@ -33,16 +33,17 @@ func (p *piece) newLag() *lag {
 
 // missed counts the writes that precede x, a read, by the bound, and are not
 // placed. None does that returned after x was invoked.
-func (l *lag) missed(x int32) (n int) {
+func (l *lag) missed(x int32) int {
+	var missed []int32
 	for _, w := range l.left {
 		if l.piece.view.Ret[w] > l.piece.view.Call[x] {
 			break
 		}
 		if !l.placed[w] && countsAsMissed(l.piece.Definition, l.piece.view, w, x) {
-			n++
+			missed = append(missed, w)
 		}
 	}
-	return n
+	return l.piece.VersionsBehind(l.piece.view, x, missed)
 }
 
 // window is how many versions of x's key, counted from the newest, were the

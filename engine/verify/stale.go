@@ -97,16 +97,16 @@ func (s *staleCounterexample) sources(r int32) (list []int32) {
 // tooStale reports whether the read r breaks the bound if it misses the writes of the counterexample for which
 // missed returns true.
 func (s *staleCounterexample) tooStale(r int32, missed func(w int32) bool) bool {
-	n := 0
+	var acknowledged []int32
 	for _, w := range s.writes {
 		if leveldef.Before(s.piece.view, w, r) && missed(w) {
-			n++
+			acknowledged = append(acknowledged, w)
 			if s.piece.Overdue(s.piece.view, w, r) {
 				return true
 			}
 		}
 	}
-	return s.piece.Missing > 0 && n >= s.piece.Missing
+	return s.piece.Missing > 0 && s.piece.VersionsBehind(s.piece.view, r, acknowledged) >= s.piece.Missing
 }
 
 // alwaysStale reports whether r breaks the bound whichever source it had. The read misses each write that must

@@ -201,7 +201,8 @@ func (w *sweep) isReady(c *configuration, next *openOperation) bool {
 		return false
 	}
 	w.credit -= len(next.predecessors)
-	return c.settled.includes(next.predecessors, w.completed) && next.missable.countOutside(c.settled) <= next.mayMiss
+	isBroken := func(limit missLimit) bool { return limit.missable.countOutside(c.settled) > limit.mayMiss }
+	return c.settled.includes(next.predecessors, w.completed) && !slices.ContainsFunc(next.limits, isBroken)
 }
 
 // addSuccessors adds the configurations that can result if a ready operation comes right after c.

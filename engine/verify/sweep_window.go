@@ -14,6 +14,7 @@ package verify
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"slices"
 
@@ -51,14 +52,18 @@ type window struct {
 
 type openOperation struct {
 	op           int32
-	slot         int     // its number in a slotSet, which is used again after it is closed
-	predecessors slotSet // the open operations that hard order puts before it
-	// If isLimited, it is a read that may miss at most mayMiss of the open writes in missable. Each unopened write
-	// that it would miss has been deducted from mayMiss.
-	isLimited bool
-	mayMiss   int
-	missable  slotSet
-	nextPasts map[string][]*keyPast // the results of piece.follow, by the code of the past
+	slot         int                   // its number in a slotSet, which is used again after it is closed
+	predecessors slotSet               // the open operations that hard order puts before it
+	limits       []missLimit           // of a read that may miss only so many writes, for each of its keys
+	nextPasts    map[string][]*keyPast // the results of piece.follow, by the code of the past
+}
+
+// missLimit says that a read may miss at most mayMiss of the open writes in missable, which are those of one key. Each
+// unopened write that it would miss has been deducted from mayMiss.
+type missLimit struct {
+	key      int32
+	mayMiss  int
+	missable slotSet
 }
 
 func newWindow(p *piece) *window {
@@ -81,13 +86,20 @@ func newWindow(p *piece) *window {
 	isIdle := func(op int32) bool { return v.Idle != nil && v.Idle[op] }
 	w.byCall = slices.DeleteFunc(slices.Clone(v.Positions()), isIdle)
 	leveldef.SortByCall(v, w.byCall)
-	queueOf := map[kin]int{}
+	type kinWithKeys struct {
+		kin
+		joinedKeys string
+	}
+	queueOf := map[kinWithKeys]int{}
 	clocksDisagree := p.clocksDisagree(p.promises())
 	for i, op := range w.byCall {
 		w.rank[op] = i
-		k := p.kinOf(op)
+		k := kinWithKeys{kin: p.kinOf(op)}
 		if _, isLimited := w.limits.MayMiss(v, op); isLimited {
 			k.key = v.Key[op] // reads of different keys miss different writes
+		}
+		if k.read && k.key >= 0 && v.JoinsKeys() {
+			k.joinedKeys = fmt.Sprint(v.KeysOf(op))
 		}
 		if _, known := queueOf[k]; !known || clocksDisagree {
 			queueOf[k] = len(w.queues)
@@ -144,7 +156,9 @@ func (w *window) openFrom(queue []int32, returned int32) (rest []int32, missesTo
 		if w.Timely(w.view, returned, op) {
 			return queue, false
 		}
-		if limit, isLimited := w.limits.MayMiss(w.view, op); isLimited && w.unopenedMisses(op, limit) > limit {
+		limit, isLimited := w.limits.MayMiss(w.view, op)
+		breaksLimit := func(key int32) bool { return w.unopenedMisses(op, key, limit) > limit }
+		if isLimited && slices.ContainsFunc(w.limits.CountedKeys(w.view, op), breaksLimit) {
 			return queue, true
 		}
 		blocker, isBlocked := w.blockerOf(op)
@@ -184,10 +198,10 @@ func (w *window) blockerOf(op int32) (blocker int32, isBlocked bool) {
 	return 0, false
 }
 
-// unopenedMisses counts the unopened writes that a read would miss. It stops as soon as they are more than enough.
-func (w *window) unopenedMisses(read int32, enough int) (n int) {
+// unopenedMisses counts the unopened writes of a key that a read would miss. It stops once they are more than enough.
+func (w *window) unopenedMisses(read, key int32, enough int) (n int) {
 	for other := range w.unopenedBefore(read, 0) {
-		if w.canMiss(read, other) {
+		if w.canMiss(read, key, other) {
 			n++
 		}
 		if n > enough {
@@ -197,9 +211,9 @@ func (w *window) unopenedMisses(read int32, enough int) (n int) {
 	return n
 }
 
-func (w *window) canMiss(read, write int32) bool {
+func (w *window) canMiss(read, key, write int32) bool {
 	w.credit -= costOfPair
-	return countsAsMissed(w.limits, w.view, write, read)
+	return countsAsMissed(w.limits, w.view, write, read) && w.limits.CountsOn(w.view, write, key)
 }
 
 // openWithPredecessors opens op, and all that must precede it. A pending predecessor does not hold op back, but must be
@@ -227,8 +241,9 @@ func (w *window) addOpen(op int32) {
 		w.freeSlots = w.freeSlots[:last]
 	}
 	if limit, isLimited := w.limits.MayMiss(w.view, op); isLimited {
-		added.isLimited = true
-		added.mayMiss = limit - w.unopenedMisses(op, w.view.N)
+		for _, key := range w.limits.CountedKeys(w.view, op) {
+			added.limits = append(added.limits, missLimit{key: key, mayMiss: limit - w.unopenedMisses(op, key, w.view.N)})
+		}
 	}
 	for _, other := range w.open {
 		if w.precedes(other.op, op) {
@@ -237,12 +252,16 @@ func (w *window) addOpen(op int32) {
 		if w.precedes(op, other.op) {
 			other.predecessors.add(added.slot)
 		}
-		if added.isLimited && w.canMiss(op, other.op) {
-			added.missable.add(other.slot)
+		for i := range added.limits {
+			if limit := &added.limits[i]; w.canMiss(op, limit.key, other.op) {
+				limit.missable.add(other.slot)
+			}
 		}
-		if other.isLimited && w.canMiss(other.op, op) {
-			other.missable.add(added.slot)
-			other.mayMiss++ // the write was deducted while it was unopened
+		for i := range other.limits {
+			if limit := &other.limits[i]; w.canMiss(other.op, limit.key, op) {
+				limit.missable.add(added.slot)
+				limit.mayMiss++ // the write was deducted while it was unopened
+			}
 		}
 	}
 	w.open = append(w.open, added)
@@ -269,7 +288,9 @@ func (w *window) closeAll(closed slotSet) {
 	for _, o := range w.open {
 		w.credit -= len(o.predecessors)
 		o.predecessors.removeAll(closed)
-		o.missable.removeAll(closed)
+		for i := range o.limits {
+			o.limits[i].missable.removeAll(closed)
+		}
 		if closed.has(o.slot) {
 			w.freeSlots = append(w.freeSlots, o.slot)
 		}

@@ -38,7 +38,7 @@ func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, o
 	}
 	err = checkWitness(d, s, extra, nil, part, order)
 	// With hints, a level that lets reads see old versions has a second form of witness.
-	if hinted := leveldef.WithHints(d); err != nil && extra != nil && hinted.HasConditions() {
+	if hinted := leveldef.WithHints(d); err != nil && (extra != nil || s.View.JoinsKeys()) && hinted.HasConditions() {
 		if checkWitness(hinted, s, extra, nil, part, order) == nil {
 			return nil
 		}

@@ -237,13 +237,13 @@ func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) 
 	if !isLimited {
 		return false
 	}
-	n := 0
+	var missed []int32
 	for w := range int32(v.N) {
 		if v.MakesVersion(w) && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.Old(v, w, x) {
-			n++
+			missed = append(missed, w)
 		}
 	}
-	return n > mayMiss
+	return d.VersionsBehind(v, x, missed) > mayMiss
 }
 
 // Old reports whether w returned before x, a read, was invoked; with a bound in
@@ -433,7 +433,7 @@ func (d Definition) inTimeByKeys(v *history.View, a, b int32) bool {
 	case realTimeWrites:
 		return !v.Read[a] && !v.Read[b] && d.before(v, a, b)
 	case RegularSequential:
-		return !v.Read[a] && (!v.Read[b] || v.MakesVersion(a) && v.Key[a] == v.Key[b]) && d.before(v, a, b)
+		return !v.Read[a] && (!v.Read[b] || v.MakesVersion(a) && v.Key[a] == v.Key[b] && concerns(v, a, b)) && d.before(v, a, b)
 	case ByOperation:
 		return d.beforeEntitled(v, a, b)
 	case StaleByTime:
@@ -444,7 +444,9 @@ func (d Definition) inTimeByKeys(v *history.View, a, b int32) bool {
 		return v.Key[a] == v.Key[b] && !v.Read[b] && d.before(v, a, b)
 	case MaxStale:
 		return v.Key[a] == v.Key[b] && (!v.Read[b] && d.before(v, a, b) || v.Read[b] && d.Overdue(v, a, b))
-	case regular, safe:
+	case regular:
+		return v.Key[a] == v.Key[b] && (!v.Read[b] || v.MakesVersion(a) && concerns(v, a, b)) && d.before(v, a, b)
+	case safe:
 		return v.Key[a] == v.Key[b] && (v.MakesVersion(a) || !v.Read[b]) && d.before(v, a, b)
 	}
 	return false
@@ -598,7 +600,7 @@ func (d *Definition) maxStaleness(text string) error {
 // Overdue reports whether w returned or expired more than Bound before the read x was invoked. A gap of
 // exactly Bound is allowed, however ties fall.
 func (d Definition) Overdue(v *history.View, w, x int32) bool {
-	if !d.Timed || !v.MakesVersion(w) || !d.before(v, w, x) {
+	if !d.Timed || !v.MakesVersion(w) || !d.before(v, w, x) || !concerns(v, w, x) {
 		return false
 	}
 	if v.Order == history.ByLine {

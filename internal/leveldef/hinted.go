@@ -9,7 +9,8 @@ package leveldef
 //   - An operation that precedes a read also precedes whatever that read precedes. This adds pairs only if clock errors
 //     are given by node.
 //
-// The scope is the read's key, or all keys at cosmos-tla2022.
+// The scope is the read's key, or all keys at cosmos-tla2022. If an object has several keys, each key of the read is a
+// scope, and this form is the definition even without hints.
 
 import (
 	"cmp"
@@ -77,19 +78,22 @@ func (d Definition) Admits(v *history.View, order []int32) bool {
 // there.
 func (d Definition) readsByExpiry(v *history.View, order []int32) map[int][]int32 {
 	k := max(d.Versions, d.LogVersions)
-	laterWrites := map[int32][]int{} // by scope, their indexes, the last first
+	type scope struct{ object, key int32 }
+	laterWrites := map[scope][]int{} // their indexes, the last first
 	expiring := map[int][]int32{}
 	for i, x := range slices.Backward(order) {
-		scope := v.Key[x]
+		object := v.Key[x]
 		if d.LogVersions > 0 {
-			scope = 0
+			object = 0
 		}
-		writes := laterWrites[scope]
-		if v.MakesVersion(x) {
-			laterWrites[scope] = append(writes, i)
-		} else if v.Read[x] && len(writes) >= k {
-			at := writes[len(writes)-k]
-			expiring[at] = append(expiring[at], x)
+		for _, key := range d.CountedKeys(v, x) {
+			writes := laterWrites[scope{object, key}]
+			if v.MakesVersion(x) {
+				laterWrites[scope{object, key}] = append(writes, i)
+			} else if v.Read[x] && len(writes) >= k {
+				at := writes[len(writes)-k]
+				expiring[at] = append(expiring[at], x)
+			}
 		}
 	}
 	return expiring

@@ -76,9 +76,14 @@ type VersionWindow struct {
 	FullOrder func(v *history.View, r *order.Rules) error
 }
 
-// MissedWrites returns a function that counts the completed writes of the window's scope which precede a read of v.
-func (w *VersionWindow) MissedWrites(v *history.View) func(read int32) int {
-	return staleBy{aged: w.Aged, age: w.Age, all: w.AllKeys}.newMissCounter(v).missed
+// MissedWrites returns a function that counts the completed writes of the window's scope which precede a read of v. If an
+// object has several keys, key chooses one of them.
+func (w *VersionWindow) MissedWrites(v *history.View) func(read, key int32) int {
+	count := staleBy{aged: w.Aged, age: w.Age, all: w.AllKeys}.newMissCounter(v)
+	if byKey, isByKey := count.(*MissesByKey); isByKey {
+		return func(read, key int32) int { return len(byKey.Missable(read, key)) }
+	}
+	return func(read, _ int32) int { return count.missed(read) }
 }
 
 // IsLinearizable reports whether l is known to require linearizability of v, whatever its name.

@@ -75,10 +75,16 @@ func (b staleBy) missable(v *history.View, to order.Filter) []order.Source {
 	return order.RealTime(v, span)
 }
 
+// countsByKey reports whether the keys within an object of v are counted separately (joined_keys.go).
+func (b staleBy) countsByKey(v *history.View) bool { return !b.all && v.JoinsKeys() }
+
 func (b staleBy) newMissCounter(v *history.View) counter {
 	sources := b.missable(v, reads(v))
 	if len(sources) > 1 {
-		return &byPairs{make([]bool, v.N), sources, map[int32][]int32{}}
+		return &byPairs{make([]bool, v.N), sources, map[int32][]int32{}, v, b.countsByKey(v)}
+	}
+	if b.countsByKey(v) {
+		return NewMissesByKey(v, sources[0].Relation.(*order.Clock))
 	}
 	return clockCounter(v, sources[0].Relation.(*order.Clock))
 }
@@ -94,6 +100,9 @@ type missing struct {
 
 // MissBound lets the engine count the missed writes by itself.
 func (g *missing) MissBound() (base spec.Machine, clocksByLimit map[int][]order.Source) {
+	if g.bound.countsByKey(g.view) { // the engine uses MayMiss and Missable instead
+		return g.Machine, nil
+	}
 	clocksByLimit = map[int][]order.Source{}
 	for x, isRead := range g.view.Read {
 		if limit := g.may(int32(x)); isRead && limit >= 0 && clocksByLimit[limit] == nil {
@@ -102,6 +111,18 @@ func (g *missing) MissBound() (base spec.Machine, clocksByLimit map[int][]order.
 		}
 	}
 	return g.Machine, clocksByLimit
+}
+
+// MayMiss and Missable let the engine count the missed writes of each key within an object.
+func (g *missing) MayMiss(read int32) int { return g.may(read) }
+
+// Missable returns nothing if the clocks of MissBound say it all. Nor does it with clock errors by node, where the engine
+// then allows too much, and its order is tested.
+func (g *missing) Missable(read, key int32) []int32 {
+	if byKey, isByKey := g.counter.(*MissesByKey); isByKey {
+		return byKey.Missable(read, key)
+	}
+	return nil
 }
 
 // OnlyCountsMisses reports whether m is the model under a bound on missed writes, and so excuses no result.
@@ -223,6 +244,8 @@ type byPairs struct {
 	placed  []bool
 	sources []order.Source
 	old     map[int32][]int32 // by read, once it is asked about: the writes that precede it
+	view    *history.View
+	byKey   bool // see countsByKey
 }
 
 func (p *byPairs) Restart()          { clear(p.placed) }
@@ -237,5 +260,9 @@ func (p *byPairs) missed(read int32) int {
 		}
 	}
 	p.old[read] = old
-	return algo.Count(old, func(w int32) bool { return !p.placed[w] })
+	isMissed := func(w int32) bool { return !p.placed[w] }
+	if p.byKey {
+		return len(MostOnOneKey(p.view, read, algo.Filter(old, isMissed)))
+	}
+	return algo.Count(old, isMissed)
 }

@@ -24,6 +24,9 @@ func (l Level) withConflicts(rest, toReads orderFunc) Level {
 		if v.OnDemand {
 			return rest(v, r)
 		}
+		if v.JoinsKeys() {
+			return orderOnCommonKeys(v, r, rest, toReads)
+		}
 		return whole(v, r)
 	}
 	return l

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/lag"
@@ -74,6 +75,14 @@ func (m *lagMeasurement) estimateKey(witness []int32) (greatest Age) {
 	m.budget.Run(func() {
 		machine := spec.Deterministic(spec.Interruptible(m.question.Subject.Machine(m.budget.Context(), v, false)))
 		r := newReplay(v, machine, m.NoTimes == "")
+		// If the object has several keys, no other measurement has used the hints.
+		followsHints := v.JoinsKeys() && m.Oracles != nil
+		if followsHints {
+			r.mustPrecede = func(read, write int32) bool {
+				_, precedes := levels.Edge(m.question.Rules.Hard, ops[read], ops[write])
+				return precedes
+			}
+		}
 		r.follow(local, 0)
 		freshest := slices.Clone(local)
 		order.SortBy(freshest, r.places)
@@ -89,7 +98,7 @@ func (m *lagMeasurement) estimateKey(witness []int32) (greatest Age) {
 				m.lagsInOrder[x] = r.lags[i]
 			}
 		}
-		if isFirst {
+		if isFirst && !followsHints {
 			// In a long history, a few estimates are too high without this, and each costs a check to correct. A short
 			// history can afford those checks, which bring the greatest estimates closer to the certain lags.
 			if m.usesShortcuts {
@@ -129,6 +138,11 @@ type replay struct {
 	acknowledged []int32
 	rank         []int
 
+	// byKey is nil unless the object has several keys, and then counts the missed writes of each.
+	byKey *levels.MissesByKey
+	// mustPrecede may be nil, and reports whether hard order keeps a read from moving past a write.
+	mustPrecede func(read, write int32) bool
+
 	isPlaced      []bool    // by write
 	placedRanks   algo.Sums // counts the placed writes of acknowledged
 	firstUnplaced int       // an index in acknowledged
@@ -163,6 +177,9 @@ func newReplay(v *history.View, machine spec.Machine, hasTimes bool) *replay {
 	for i, w := range r.acknowledged {
 		r.rank[w] = i
 	}
+	if v.JoinsKeys() {
+		r.byKey = levels.NewMissesByKey(v, clock)
+	}
 	return r
 }
 
@@ -172,6 +189,9 @@ func (r *replay) follow(witness []int32, detour int) {
 	r.placedRanks = make(algo.Sums, len(r.acknowledged))
 	r.firstUnplaced = 0
 	r.open = nil
+	if r.byKey != nil {
+		r.byKey.Restart()
+	}
 	writes := slices.DeleteFunc(slices.Clone(witness), func(x int32) bool { return r.view.Read[x] })
 	state := r.machine.Init(r.view.Key[0])
 	for i, x := range witness {
@@ -207,7 +227,7 @@ func (r *replay) follow(witness []int32, detour int) {
 		if !r.view.Read[x] {
 			r.setPlaced(x, true)
 			r.open = slices.DeleteFunc(r.open, func(read int32) bool {
-				return r.end[read] < r.begin[x] || r.lags[read].Versions == 0
+				return r.end[read] < r.begin[x] || r.lags[read].Versions == 0 || r.mustPrecede != nil && r.mustPrecede(read, x)
 			})
 			r.tryReads(state, r.begin[x])
 		}
@@ -241,11 +261,17 @@ func (r *replay) setPlaced(w int32, isPlaced bool) {
 	switch {
 	case r.view.Info[w], r.view.IsRewrite(w):
 	case isPlaced:
+		if r.byKey != nil {
+			r.byKey.Placed(w)
+		}
 		r.placedRanks.Add(r.rank[w], 1)
 		for r.firstUnplaced < len(r.acknowledged) && r.isPlaced[r.acknowledged[r.firstUnplaced]] {
 			r.firstUnplaced++
 		}
 	default:
+		if r.byKey != nil {
+			r.byKey.Unplaced(w)
+		}
 		r.placedRanks.Add(r.rank[w], -1)
 		r.firstUnplaced = min(r.firstUnplaced, r.rank[w])
 	}
@@ -276,8 +302,17 @@ func (r *replay) tryReads(state int32, lastBegin int64) {
 // lagNow returns the lag of a read that sees exactly the placed writes.
 func (r *replay) lagNow(read int32) Age {
 	a := Age{Sight: Measured, Versions: int32(r.rank[read]) - r.placedRanks.Below(r.rank[read])}
+	if a.Versions == 0 {
+		return a
+	}
+	oldest := r.acknowledged[r.firstUnplaced]
+	if r.byKey != nil {
+		var versions int
+		versions, oldest = r.byKey.Lag(read)
+		a.Versions = int32(versions)
+	}
 	if a.Versions > 0 && r.hasTimes {
-		a.Time = lag.TimeBetween(r.view, r.begin, r.end, r.acknowledged[r.firstUnplaced], read)
+		a.Time = lag.TimeBetween(r.view, r.begin, r.end, oldest, read)
 	}
 	return a
 }

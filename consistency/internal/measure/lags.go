@@ -253,7 +253,7 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 		m.agesByValues[t.Ops[i]] = m.age(r)
 	}
 	// Package lag takes a read to have missed every write that the hints put after it, whichever keys that has changed.
-	isOneKey := !m.question.Subject.OnDemand
+	isOneKey := !m.joinsKeys()
 	if isOneKey && !m.isUnhinted[t.Name] {
 		k.SkipsFalsePlaces = true
 		strategy.AddHints(k, rules.Hard)
@@ -300,6 +300,11 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	m.high.Versions = max(m.high.Versions, min(first.Versions, last.Versions))
 }
 
+// joinsKeys reports whether an object has several keys, so that a read need not miss each write that follows it.
+func (m *lagMeasurement) joinsKeys() bool {
+	return m.question.View.OnDemand || m.question.View.JoinsKeys()
+}
+
 // age converts a measurement of package lag to the public type. It leaves out the time if times are not usable.
 func (m *lagMeasurement) age(r lag.Read) Age { return ageOf(r, m.NoTimes == "") }
 
@@ -309,7 +314,7 @@ func (m *lagMeasurement) acrossKeys() []lag.Read {
 	// CrossKey says that a source relates different keys. HintClock is nil unless it is a clock of hints.
 	isUnusable := func(s order.Source) bool { return !s.CrossKey || question.HintClock(s) == nil }
 	across := slices.DeleteFunc(slices.Concat(m.replicaRules.Hard, m.question.Rules.Hard), isUnusable)
-	if len(across) == 0 || !m.question.SeveralKeys() && !m.question.Subject.OnDemand {
+	if len(across) == 0 || !m.question.SeveralKeys() && !m.joinsKeys() {
 		return nil
 	}
 	k := lag.New(m.question.View, nil, false) // without a model, and so without a known initial value

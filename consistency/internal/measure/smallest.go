@@ -107,7 +107,7 @@ func (m *lagMeasurement) findSmallestBounds() error {
 // A read's value may contradict its hint there, and the lag by that hint would be false.
 func (m *lagMeasurement) dropFalseHints() error {
 	at := slices.IndexFunc(m.searches, func(s *boundSearch) bool { return s.None })
-	if at < 0 || m.Oracles == nil || m.question.View.OnDemand {
+	if at < 0 || m.Oracles == nil || m.joinsKeys() {
 		return nil
 	}
 	anyLag := m.searches[at].unit.bound(m.searches[at].most)
@@ -306,9 +306,9 @@ func (m *lagMeasurement) partOfHistory(ops []int32) (*spec.Subject, strategy.Opt
 	part.Analyses = nil // none of them judges these keys
 	part.Doubt = nil
 	o := m.o.Options
-	// An oracle may take the absence of the other reads for a violation. But with keys on demand, the estimates rest on
+	// An oracle may take the absence of the other reads for a violation. But with joined keys, the estimates rest on
 	// the hints, and an oracle that only numbers the operations does not do that.
-	if !m.question.View.OnDemand || m.Ignored != nil {
+	if !m.joinsKeys() || m.Ignored != nil {
 		o.Oracles = nil
 	}
 	o.HasOnlyKey = false

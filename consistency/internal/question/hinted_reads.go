@@ -14,6 +14,9 @@ package question
 // between pairs, so it is one of the conditions of monitor.go. It also covers the operations that precede a read or a
 // write only by way of other reads (hinted_chains.go).
 //
+// That form is also used without hints if an object has several keys. The writes of each key that a read has read are
+// then counted separately, which a list of the object's last k states could not do.
+//
 // At the level safe, a read that overlaps a write may return anything, and so its hints mean nothing either.
 
 import (
@@ -25,13 +28,12 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
 // PlacesReadsByHints implements the method of consistency.Level.
 func PlacesReadsByHints(l levels.Level, v *history.View, oracles []order.Oracle) bool {
-	return l.Window != nil && v.Read != nil && mayOrderReads(v, oracles)
+	return l.Window != nil && v.Read != nil && (mayOrderReads(v, oracles) || !l.Window.AllKeys && v.JoinsKeys())
 }
 
 // forHints returns the form of l that is to be checked with these oracles.
@@ -151,8 +153,10 @@ type windowFacts struct {
 	*levels.VersionWindow
 	view   *history.View
 	clocks []*order.Clock // the level's full order
-	// owed is, for each read, how many completed writes of its scope precede it in real time.
-	owed []int32
+	// owed counts the completed writes of a key that precede a read in real time. It may be nil.
+	owed func(read, key int32) int
+	// firstScope has, by object, the index of the scope of its first key.
+	firstScope []int32
 	// hasChains says that clocks have pairs which hard order lacks, even towards writes. A placed write then counts as
 	// an expired read, since nothing that precedes it may come any more.
 	hasChains bool
@@ -184,7 +188,7 @@ func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error)
 	if err != nil {
 		return nil, err
 	}
-	facts := &windowFacts{VersionWindow: w, view: v, owed: make([]int32, v.N)}
+	facts := &windowFacts{VersionWindow: w, view: v, firstScope: make([]int32, len(v.KeyName))}
 	for _, source := range full {
 		clock := source.Relation.(*order.Clock)
 		if source.Name == order.SessionName && v.ClockError.ByNode == nil {
@@ -196,13 +200,28 @@ func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error)
 		facts.hasChains = true
 		facts.clocks = closedClocks(v, full)
 	}
-	missed := w.MissedWrites(v)
-	for x := range int32(v.N) {
-		if v.Read[x] && v.ClockError.ByNode == nil { // with clock errors by node, counting takes quadratic time
-			facts.owed[x] = int32(missed(x))
+	if v.ClockError.ByNode == nil { // with clock errors by node, counting takes quadratic time
+		facts.owed = w.MissedWrites(v)
+	}
+	return &windowMonitor{windowFacts: facts, scopes: make([]windowScope, facts.numberScopes())}, nil
+}
+
+// numberScopes sets firstScope, and returns how many scopes there are.
+func (f *windowFacts) numberScopes() (count int32) {
+	if f.AllKeys {
+		return 1
+	}
+	keyCounts := make([]int32, len(f.firstScope))
+	for op, object := range f.view.Key {
+		if keys := f.view.KeysOf(int32(op)); len(keys) > 0 {
+			keyCounts[object] = max(keyCounts[object], keys[len(keys)-1]+1)
 		}
 	}
-	return &windowMonitor{windowFacts: facts, scopes: make([]windowScope, len(v.KeyName))}, nil
+	for object, keyCount := range keyCounts {
+		f.firstScope[object] = count
+		count += keyCount
+	}
+	return count
 }
 
 // withoutEdgesInRealTime returns the order of sessions, without the edges to the operations that follow their session's
@@ -224,54 +243,79 @@ func withoutEdgesInRealTime(v *history.View, session *order.Clock) *order.Clock 
 	return &rest
 }
 
-func (m *windowMonitor) scopeOf(op int32) *windowScope {
-	if m.AllKeys {
-		return &m.scopes[0]
+// keysOf returns the keys within its object for which op has a scope.
+func (f *windowFacts) keysOf(op int32) []int32 {
+	if f.AllKeys {
+		return allKeysAsOne
 	}
-	return &m.scopes[m.view.Key[op]]
+	return f.view.KeysOf(op)
+}
+
+var allKeysAsOne = []int32{0}
+
+func (m *windowMonitor) scopeOf(op, key int32) *windowScope {
+	return &m.scopes[m.firstScope[m.view.Key[op]]+key]
 }
 
 // Admit implements Monitor. The obstacle is the read that would be too old.
 func (m *windowMonitor) Admit(op int32) (obstacle int32, ok bool) {
-	scope := m.scopeOf(op)
-	limit := int32(m.Versions)
-	isRead := m.view.Read[op]
-	// The loop below would refuse the missed writes later. Refusing the read now spares a search much work.
-	if isRead && m.owed[op]-scope.completedWrites >= limit {
-		return op, false
+	if obstacle = m.tooOldWith(op); obstacle >= 0 {
+		return obstacle, false
 	}
-	added := int32(algo.OneIf(m.view.MakesVersion(op)))
-	for _, reads := range [][]agingRead{m.expired, scope.reads} {
-		for _, read := range reads {
-			if read.writes+added >= limit && m.precedes(op, read.op) {
-				return read.op, false
+	if m.hasChains && !m.view.Read[op] {
+		m.expired = m.withRead(m.expired, agingRead{op: op, writes: int32(m.Versions)})
+	}
+	for _, key := range m.keysOf(op) {
+		switch scope := m.scopeOf(op, key); {
+		case m.view.Read[op]:
+			scope.reads = m.withRead(scope.reads, agingRead{op: op})
+		case !m.view.IsRewrite(op):
+			m.addVersion(scope, op)
+		}
+	}
+	return -1, true
+}
+
+// tooOldWith returns a read that would be too old if op came next, or -1.
+func (m *windowMonitor) tooOldWith(op int32) int32 {
+	// The loops below would refuse the missed writes later. Refusing the read now spares a search much work.
+	missesWindow := func(key int32) bool { return m.owed(op, key)-int(m.scopeOf(op, key).completedWrites) >= m.Versions }
+	if m.view.Read[op] && m.owed != nil && slices.ContainsFunc(m.keysOf(op), missesWindow) {
+		return op
+	}
+	for _, read := range m.expired {
+		if m.precedes(op, read.op) {
+			return read.op
+		}
+	}
+	if !m.view.MakesVersion(op) {
+		return -1
+	}
+	for _, key := range m.keysOf(op) {
+		for _, read := range m.scopeOf(op, key).reads {
+			if int(read.writes)+1 >= m.Versions && m.precedes(op, read.op) {
+				return read.op
 			}
 		}
 	}
-	if isRead {
-		scope.reads = m.withRead(scope.reads, agingRead{op: op})
-		return -1, true
-	}
-	if m.hasChains {
-		m.expired = m.withRead(m.expired, agingRead{op: op, writes: limit})
-	}
-	if m.view.IsRewrite(op) {
-		return -1, true
-	}
-	if !m.view.Info[op] {
+	return -1
+}
+
+// addVersion makes the reads of a scope older by one write.
+func (m *windowMonitor) addVersion(scope *windowScope, write int32) {
+	if !m.view.Info[write] {
 		scope.completedWrites++
 	}
 	aged := scope.reads
 	scope.reads = make([]agingRead, 0, len(aged)+1)
 	for _, read := range aged {
 		read.writes++
-		if read.writes == limit {
+		if int(read.writes) == m.Versions {
 			m.expired = m.withRead(m.expired, read)
 		} else {
 			scope.reads = append(scope.reads, read)
 		}
 	}
-	return -1, true
 }
 
 // precedes reports whether the level's full order puts op before the read.

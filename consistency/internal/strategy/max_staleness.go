@@ -32,7 +32,11 @@ func (c *checker) maxStalenessDecider() func(budget.Budget, *order.Rules) plan.O
 		}
 		k := LagsByValues(b.Context(), c.subject, r)
 		AddHints(k, r.Hard)
-		return plan.Outcome{Part: k.Decide(b, *c.level.Bound)}
+		part := k.Decide(b, *c.level.Bound)
+		if part.Kind == spec.Violation && c.view.JoinsKeys() { // package lag has counted the writes of all keys together
+			return plan.CannotTell("")
+		}
+		return plan.Outcome{Part: part}
 	}
 }
 

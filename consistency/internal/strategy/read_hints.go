@@ -43,7 +43,7 @@ func (c *checker) withReadHints(first *spec.Verdict) (*spec.Verdict, error) {
 // byBoundedStaleness returns the verdict of that level, or nil if it says nothing about the level of c.
 func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error) {
 	level, err := levels.LookupLevel(fmt.Sprint("bounded-staleness:k=", c.level.Validity.Versions))
-	if err != nil || c.subject.OnDemand || !c.hasOrderOf(level) {
+	if err != nil || c.subject.OnDemand || c.view.JoinsKeys() || !c.hasOrderOf(level) {
 		return nil, nil
 	}
 	var probe validityProbe

@@ -154,12 +154,18 @@ func (s *Search) offer(x rank, passed *precedence) {
 	}
 }
 
-// isBlocked reports whether Problem.Before holds x back.
+// isBlocked reports whether Problem.Before or Problem.MissesTooMany holds x back.
 func (s *Search) isBlocked(x rank) bool {
+	if s.MissesTooMany != nil && s.MissesTooMany(s.opAt[x], s.isPlaced) {
+		return true
+	}
 	return s.Before != nil && slices.ContainsFunc(s.Before(s.opAt[x]), func(op int32) bool {
 		return !s.at.ofCompleted.isDone(s.rankOf[op])
 	})
 }
+
+// isPlaced reports whether the cursor has placed a completed operation.
+func (s *Search) isPlaced(op int32) bool { return s.at.ofCompleted.isDone(s.rankOf[op]) }
 
 // overtaken returns the pending operations that precede x and are not done. The list is valid until the next call.
 func (s *Search) overtaken(x rank) []rank {
@@ -218,7 +224,7 @@ func (s *Search) standsFor(x, y rank) bool {
 	clocks := s.afterCompleted
 	if s.isPending(x) {
 		clocks = s.afterPending
-	} else if s.Before != nil {
+	} else if s.Before != nil || s.MissesTooMany != nil {
 		return false
 	}
 	for _, p := range clocks {

@@ -25,6 +25,9 @@ type Problem struct {
 	// Clocks and Before are hard order. Before may be nil, and returns completed operations that precede op.
 	Clocks []Clock
 	Before func(op int32) []int32
+	// MissesTooMany may be nil. It reports whether op, for which the Clocks are ready, must wait for more completed writes
+	// than are placed.
+	MissesTooMany func(op int32, isPlaced func(write int32) bool) bool
 
 	// Machine may be nondeterministic, but must have no Watcher.
 	Machine spec.Machine

@@ -101,6 +101,16 @@ writes that they put before it, at the session guarantees and in a snapshot. 're
 read that misses such a write only makes the verdict vacuous there. Whatever the oracle states, that is also all that it
 does at 'cosmos-tla2022', and at the isolation levels without one snapshot, such as 'read-committed'.
 
+# Operations on several keys
+
+A transaction, a 'bank', the model 'etcd', 'kv' with scans, and 'namespace' with renames make one object of several keys.
+A read sees one state of that whole object, but it misses only the writes of the keys that it read. A scan reads every key in its range.
+A bound in versions holds for each of those keys separately. So a read of x and y that misses one write of x, one of y and five of z is one version behind.
+That applies to 'max-staleness', 'regular' and 'regular-sequential', and to the 'k' of 'bounded-staleness', 'k-linearizability', 'prefix-staleness' and 'cosmos-docs'.
+
+The session guarantees that go with a bound treat the whole object as one key, and so does a pending write that has expired.
+A read of a 'bank' or a refused transfer reads all accounts, and revoking a lease of 'etcd' writes all keys.
+
 # Keys on demand
 
 With [keys on demand](model-programs.md#keys-on-demand), a read is stale only if it misses a write that changed a key

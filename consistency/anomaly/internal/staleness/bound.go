@@ -24,6 +24,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -245,6 +246,7 @@ func staleByOrder(e *cores.Explorer, x int32, bound *history.Lag) *story.Story {
 	realTime := order.RealTime(e.View, order.Span{})[0]
 	missed := e.Returns(algo.Filter(e.Updates[e.View.Key[x]],
 		func(w int32) bool { return !e.View.IsRewrite(w) && realTime.Precedes(w, x) && e.Precedes(x, w) }))
+	missed = onStalestKey(e, x, missed)
 	clock := e.View.Clock()
 	if len(missed) == 0 || clock.ByNode() {
 		return nil
@@ -273,6 +275,26 @@ func staleByOrder(e *cores.Explorer, x int32, bound *history.Lag) *story.Story {
 	setLag(s, lag, *bound, missed[len(missed)-1], wording.InVersions)
 	_, s.Bound.Whole = e.Case.Level.StalenessBound()
 	return s
+}
+
+// onStalestKey takes the writes to its object that a read has missed, and keeps those of one key that it has read. Under a
+// bound in versions, that is the key with the most. Otherwise it is the key with the oldest.
+func onStalestKey(e *cores.Explorer, read int32, missed []int32) []int32 {
+	v := e.View
+	if !v.JoinsKeys() {
+		return missed
+	}
+	if bound := BoundOf(e, read); bound != nil && bound.Versions >= 0 {
+		return levels.MostOnOneKey(v, read, missed)
+	}
+	for _, oldest := range e.Returns(missed) {
+		for _, key := range v.KeysOf(oldest) {
+			if slices.Contains(v.KeysOf(read), key) {
+				return algo.Filter(missed, func(write int32) bool { return slices.Contains(v.KeysOf(write), key) })
+			}
+		}
+	}
+	return nil
 }
 
 // ByHints returns the story of a finding by an oracle that bounds a replica's lag, or nil. e.Findings has the

@@ -177,6 +177,7 @@ func (o *lateOrder) sightingOf(read int32) sighting {
 	}
 	s := sighting{read: read, unseen: o.ops[at:]}
 	s.missed = algo.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
+	s.missed = onStalestKey(e, read, s.missed)
 	if e.Subject.OnDemand {
 		s.key, s.missed = o.stalestKey(s)
 	}
