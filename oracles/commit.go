@@ -13,6 +13,7 @@ snapshot, and comes after the commits with that timestamp. Any number that order
 commits will do, such as a time, an LSN or a revision, as the store prints it.
 If the store also tells when a transaction took its snapshot, record that as start_ts.
 The transaction must then have read exactly the commits up to that timestamp.
+At snapshot-isolation, no other writer of its keys may commit between the two timestamps.
 PostgreSQL has no timestamp of a snapshot. Let a read-only transaction select
 clock_timestamp() after its last read, and state reads=at-most.`
 	return numberedBy("commit-order", doc, []string{"commit_ts", startHint}, document{

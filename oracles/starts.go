@@ -114,8 +114,9 @@ func (n *numberedView) startsOf(p *places, c *order.Clock, r *order.Rules) *orde
 		case !n.Read[op] && starts.LatestCommit[op] == order.OutNever:
 			starts.EarliestCommit[op] = number // it may have no commit_ts, as after a timeout
 		}
-		if stamp.isStart && !n.Info[op] {
-			starts.Snapshot[op] = number + 1
+		if stamp.isStart {
+			// A pending transaction may have committed at that same timestamp.
+			starts.Snapshot[op] = number + int64(algo.OneIf(!n.Info[op]))
 		}
 	}
 	for _, op := range writes {
@@ -125,9 +126,11 @@ func (n *numberedView) startsOf(p *places, c *order.Clock, r *order.Rules) *orde
 			starts.EarliestCommit[op] = order.InNever
 		}
 		switch snapshot, commit := starts.Snapshot[op], starts.LatestCommit[op]; {
-		case snapshot < commit:
+		case snapshot <= commit:
 		case snapshot == commit+1: // no transaction sees its own commit
 			starts.Snapshot[op] = commit
+		case n.Info[op]: // the hints of a pending transaction may be from an attempt that failed
+			starts.Snapshot[op] = order.InNever
 		default:
 			words := fmt.Sprintf("a transaction has %s, which is after its own %s", starts.DescribeSnapshot(op), p.describe(op))
 			r.Findings = append(r.Findings, order.Finding{Ops: []int32{op}, Words: words})

@@ -123,7 +123,11 @@ func Line(in *Input, o Options) string {
 	c := in.CheckedCounts()
 	facts := []string{counted(c.OK+c.Fail+c.Info, "operation", "operations")}
 	if s := in.levelSynonym(); s != "" && in.Verdict.Kind == spec.Consistent {
-		facts = slices.Insert(facts, 0, s+", so every isolation level holds")
+		// With start timestamps, snapshot isolation forbids overlapping writers, which serializability allows.
+		if hasStarts := len(in.Verdict.Oracles) > 0 && in.Subject != nil && in.Subject.View.Hints["start_ts"] != nil; !hasStarts {
+			s += ", so every isolation level holds"
+		}
+		facts = slices.Insert(facts, 0, s)
 	}
 	if c.Fail > 0 {
 		facts = append(facts, number(c.Fail)+" failed")

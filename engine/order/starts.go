@@ -6,9 +6,9 @@ package order
 // Starts says of a Source that a transaction read the state after exactly the commits up to its start timestamp. All
 // columns are by operation. Their numbers can be compared with each other, but not with those of the Source's relation.
 type Starts struct {
-	// Snapshot has the start timestamp of each completed transaction, or InNever. A snapshot holds the commits with a
-	// lower number, and none with a higher one. Transactions with the same odd number have the same snapshot. An even
-	// number is that of the transaction's own commit, and other commits with that number may lie on either side.
+	// Snapshot has the start timestamp of each transaction, or InNever. A snapshot holds the commits with a lower number,
+	// and none with a higher one. Transactions with the same odd number have the same snapshot. An even number may be
+	// that of the transaction's own commit, and other commits with that number may lie on either side.
 	Snapshot []int64
 	// EarliestCommit and LatestCommit are even numbers that bound the commit of each transaction that writes. They are
 	// InNever and OutNever where nothing is known.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // RowReading says what the claims about rows may take for granted. With the zero value, they hold in any correct store.
@@ -39,24 +40,29 @@ type RowClaim struct {
 
 // WithRowClaims returns a copy of c that has one more cell for each of rows, and the steps on these cells.
 func (c *CellUses) WithRowClaims(rows []RowClaims) *CellUses {
-	all := *c
-	all.Key = slices.Clip(c.Key)
-	all.Initial = slices.Clip(c.Initial)
-	all.Place = slices.Clip(c.Place)
-	all.Steps = make([][]CellUse, len(c.Steps))
-	for x, steps := range c.Steps {
-		all.Steps[x] = slices.Clip(steps)
-	}
-	for _, row := range rows {
-		cell := int32(len(all.Key))
-		all.Key = append(all.Key, row.Key)
-		all.Initial = append(all.Initial, history.Bool(row.ExistsAtFirst))
-		if c.Place != nil {
-			all.Place = append(all.Place, -1) // no scan covers the new cell
-		}
+	all := c.WithRegisters(algo.Map(rows, func(row RowClaims) history.Value { return row.Key }))
+	for i, row := range rows {
+		cell := int32(len(c.Key) + i)
+		all.Initial[cell] = history.Bool(row.ExistsAtFirst)
 		for _, s := range row.Steps {
 			all.Steps[s.Op] = append(all.Steps[s.Op], CellUse{Kind: s.Kind, Cell: cell, Value: history.Bool(s.Exists)})
 		}
+	}
+	return all
+}
+
+// WithRegisters returns a copy of c with one more register for each of the names. They hold null, and no scan covers
+// them. The caller may change their initial values, and append to the steps of any operation.
+func (c *CellUses) WithRegisters(names []history.Value) *CellUses {
+	all := *c
+	all.Key = slices.Concat(c.Key, names)
+	all.Initial = slices.Concat(c.Initial, slices.Repeat([]history.Value{history.Null}, len(names)))
+	if c.Place != nil {
+		all.Place = slices.Concat(c.Place, slices.Repeat([]int32{-1}, len(names)))
+	}
+	all.Steps = make([][]CellUse, len(c.Steps))
+	for x, steps := range c.Steps {
+		all.Steps[x] = slices.Clip(steps)
 	}
 	// What failed transactions did to the new cells is left out, since it could only change the name of an anomaly.
 	all.setFailures(func(cell int32) map[history.Value]int {

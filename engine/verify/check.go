@@ -246,6 +246,8 @@ type checker struct {
 	at        index
 	orders    [][]int32 // the witnesses of the parts
 	notes     []string
+	// hasCheckedStarts says that the commit order of a pass has been tested against File.Starts.
+	hasCheckedStarts bool
 }
 
 func (c *checker) parts() (Result, error) {

@@ -19,6 +19,7 @@
 //   - With exact [Positions]: the reads of one position agree, and no session goes back. Of the commit order of a pass
 //     below serializability, only that each snapshot has the commits up to its position is verified.
 //   - At an isolation level: the level allows the commit order, or allows no order of the transactions named.
+//   - With [Starts]: each transaction read the snapshot at its start timestamp, and the level allows it that snapshot.
 //
 // A violation that only a search found is verified by a walk along the store's log, if hints give the operations their
 // positions there ([Log]). If that does not confirm it, the history is decided again: up to 12 operations by trying

@@ -84,6 +84,8 @@ type File struct {
 	ExactPositions bool        `json:"exact_positions,omitempty"`
 	Positions      []Positions `json:"-"`
 	byPositions    *positioned // see withPositions
+	// Starts is nil unless the oracles say when transactions took their snapshots.
+	Starts *Starts `json:"-"`
 	// FollowsReadHints says that the evidence follows the hints of reads at every level: a read did not see a write that
 	// they put after it, and it saw those of SawByHints. It also says that a read which the store numbered as a write
 	// counts as one.
@@ -226,7 +228,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 		Rules: rulesOf(s.View), Verdict: v.Kind.String(), Split: v.Split,
 	}
 	f.ReadsByHints = v.ReadsByHints
-	f.ExactHints = len(v.Oracles) > 0
+	f.ExactHints = len(v.Oracles) > 0 || v.ReadsByHints
 	f.FollowsReadHints = len(v.Oracles) > 0
 	f.ExactPositions = v.ExactPositions
 	f.IgnoresPositions = v.LeavesUnchecked(spec.ClausePositions)

@@ -105,7 +105,10 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 	}
 	// A cycle through a pending transaction proves nothing, so the commit orders are tried in its place.
 	hasCycle := ok && len(p.Cycle) > 0 && c.cycle(p, members).Answer != NotCheckable
-	if !ok || hasCycle || len(p.Hints) > 0 || l.rule == latestVersion && p.Transactions == nil {
+	// Only an execution knows start timestamps. Below prefixView they prove no violation, since there is no one snapshot.
+	mayRestOnStarts := c.file.Starts != nil && kind == spec.Violation && (l.rule >= prefixView || l.rule == latestRows)
+	isSerial := l.rule == latestVersion && p.Transactions == nil && !(mayRestOnStarts && p.Exhausted)
+	if !ok || hasCycle || len(p.Hints) > 0 || isSerial {
 		return r, false
 	}
 	s := c.subject
@@ -126,7 +129,13 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 	if uses == nil {
 		return c.withoutTransactions(p, kind, l, members, listed)
 	}
-	start := func() *execution { return c.newExecution(uses, l.rule, kind) }
+	start := func() *execution {
+		e := c.newExecution(uses, l.rule, kind)
+		if mayRestOnStarts {
+			e.starts = c.file.Starts
+		}
+		return e
+	}
 	switch {
 	case kind == spec.Violation:
 		if p.Transactions != nil && !touchCounters(uses, listed) {
@@ -142,7 +151,10 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		return refuse("%s: the order lacks a completed transaction", proofOf(p.Key)), true
 	// The history has one model. Otherwise Groups lists its operations by model.
 	case s.Groups == nil:
-		return start().checkCommitOrder(p.Key, listed), true
+		e := start()
+		e.starts = c.file.Starts
+		c.hasCheckedStarts = true
+		return e.checkCommitOrder(p.Key, listed), true
 	}
 	if c.whyNotSerial(members, listed) == nil {
 		// A serial order passes at any level. The caller checks it, since it may be too long for checkCommitOrder.
@@ -172,6 +184,7 @@ func (c *checker) newExecution(uses *spec.CellUses, rule readRule, kind spec.Kin
 		levelOrders: mustSee,
 		hintsOrder:  c.extra,
 		variants:    make([][]variant, n),
+		committed:   make([]*variant, n),
 		place:       slices.Repeat([]int{-1}, n),
 		versions:    make([][]version, len(uses.Key)),
 		sources:     make([][]int32, n),
@@ -270,12 +283,12 @@ func (e *execution) checkCommitOrder(key string, order []int32) Result {
 		return cannot("%s: a commit order is checked only for up to %d transactions", proofOf(key), maxCommits)
 	}
 	// next commits the next transaction of the order, and then calls itself for the rest. e.order has those that
-	// have committed. Once all have, dirtyListReadsFit makes the one check that needs the whole order.
+	// have committed. Once all have, it makes the checks that need the whole order.
 	var next func() bool
 	calls := 0
 	next = func() bool {
 		if len(e.order) == len(order) {
-			return e.dirtyListReadsFit()
+			return e.dirtyListReadsFit() && e.startsFit()
 		}
 		calls++
 		if e.hasSeveralVariants && calls > maxCommitRetries*(len(order)+1000) {
@@ -303,7 +316,7 @@ func (e *execution) refuteEveryOrder(key string, txns []int32) Result {
 	var next func() bool
 	next = func() bool {
 		if !slices.ContainsFunc(txns, mustCommit) {
-			return e.dirtyListReadsFit()
+			return e.dirtyListReadsFit() && e.startsFit()
 		}
 		return slices.ContainsFunc(txns, func(x int32) bool {
 			blocks := func(a int32) bool { return mustCommit(a) && e.commitsFirst(a, x) }

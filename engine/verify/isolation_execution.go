@@ -46,6 +46,8 @@ type execution struct {
 	// atSnapshots, if not nil, makes a read with an exact position commit at its snapshot. Any execution can be
 	// rearranged like that, but the order of a pass need not be.
 	atSnapshots *positioned
+	// starts is nil unless the transactions are held to their start timestamps (isolation_starts.go).
+	starts *Starts
 
 	// variants lists, by transaction, the reads and updates that it may have done. Only a pending transaction with
 	// deletes has more than one variant: each delete either removed a row, and is a write of null, or found none,
@@ -61,6 +63,8 @@ type execution struct {
 	order []int32
 	// place is, by transaction, its index in order, or -1 if it has not committed.
 	place []int
+	// committed has, by transaction in order, the variant that it committed.
+	committed []*variant
 	// versions lists the versions of each cell, oldest first. Index 0 is the initial version.
 	versions [][]version
 	// sources lists, by transaction, the transactions that it directly depends on.
@@ -88,6 +92,7 @@ func (e *execution) commit(x int32, rest func() bool) bool {
 // misses. The rows that a scan did return are among the reads already, and share its step.
 func (e *execution) commitVariant(x int32, t *variant, rest func() bool) bool {
 	apply := func() bool {
+		e.committed[x] = t
 		defer e.apply(x, t.updates)()
 		return rest()
 	}

@@ -30,6 +30,9 @@ func (c *checker) unlessUnshown(r Result) Result {
 		order, _ := c.at.positions(part.Order) // it has been checked
 		orders = append(orders, order)
 	}
+	if starts := c.checkStarts(orders); starts.Answer != Accepted {
+		return starts
+	}
 	for _, guesses := range []bool{false, true} {
 		if rows := c.checkRows(orders, guesses); rows.Answer != Accepted {
 			return rows

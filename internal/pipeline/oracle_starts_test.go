@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,8 @@ import (
 	"pinyon"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
 )
 
 // stampedStep is a read ("r"), a write ("w"), an append, or a scan of all keys. value is what it stores, and found what
@@ -31,6 +34,19 @@ type stampedTxn struct {
 
 func (s stampedStep) writes() bool { return s.verb == "w" || s.verb == "append" }
 func (x stampedTxn) writes() bool  { return slices.ContainsFunc(x.steps, stampedStep.writes) }
+
+// readsOwnAppendToOldList reports whether x appended to a list and then read it, although the list grew between its
+// snapshot and its commit. No level allows that, since the read shows which version the append extended.
+func (x stampedTxn) readsOwnAppendToOldList(snapshot, beforeCommit stampedState) bool {
+	hasAppended := map[string]bool{}
+	for _, s := range x.steps {
+		if s.verb == "r" && !x.isPending && hasAppended[s.key] && len(snapshot[s.key]) != len(beforeCommit[s.key]) {
+			return true
+		}
+		hasAppended[s.key] = hasAppended[s.key] || s.verb == "append"
+	}
+	return false
+}
 
 // stampedState has the elements of each list, or the one value of each register.
 type stampedState map[string][]int
@@ -161,7 +177,8 @@ func (h stampedHistory) isPossible(level string, writers []stampedTxn, next int)
 	return false
 }
 
-// fits reports whether each transaction read the commits up to its start, and also a snapshot that the level allows.
+// fits reports whether each transaction read the commits up to its start, and the level allows it that snapshot. At
+// serializable, it must instead have read the state at its commit too.
 func (h stampedHistory) fits(level string, writers []stampedTxn) bool {
 	states := []stampedState{{}}
 	for _, x := range writers {
@@ -191,11 +208,17 @@ func (h stampedHistory) fits(level string, writers []stampedTxn) bool {
 		for level == "snapshot-isolation" && oldest > 0 && !slices.ContainsFunc(writers[oldest-1].steps, conflicts) {
 			oldest--
 		}
+		if x.readsOwnAppendToOldList(states[min(upTo(x.start), place)], states[place]) {
+			return false
+		}
 		first := upTo(x.start)
 		if x.start == x.commit {
 			first = upTo(x.start - 1)
 		}
-		if !readsFromAny(x, oldest, place) || !readsFromAny(x, first, min(upTo(x.start), place)) {
+		if level == "snapshot-isolation" {
+			first = max(first, oldest)
+		}
+		if level == "serializable" && !readsFrom(x, place) || !readsFromAny(x, first, min(upTo(x.start), place)) {
 			return false
 		}
 	}
@@ -206,25 +229,163 @@ func withStartsAt(level string) pinyon.Options {
 	return pinyon.Options{Level: level, Oracles: []string{"commit-order:idle-writes=new,reads=exact,serial-order=same"}}
 }
 
+// verifyChangedProof returns what pinyon verify says of the proof of r, after an optional change to it.
+func verifyChangedProof(t *testing.T, path string, r *pinyon.Result, change func(*verify.File)) verify.Result {
+	t.Helper()
+	proof, err := r.Proof()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if change != nil {
+		change(proof)
+	}
+	saved, _ := json.Marshal(proof)
+	verified, _, err := pinyon.VerifyFile(t.Context(), path, savedAs(t, "proof.json", string(saved)), pinyon.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return verified
+}
+
+// isIndependent reports whether the verifier reached its answer without repeating the check.
+func isIndependent(r verify.Result) bool {
+	return !strings.Contains(r.Reason+strings.Join(r.Notes, " "), "with start timestamps")
+}
+
 func TestStartTimestampsAgreeWithAllOrders(t *testing.T) {
-	byStarts, byPendingStarts := 0, 0
-	for seed := range uint64(400) {
+	seen := map[string]int{
+		"so it must see exactly": 0, "so it did not commit before then": 0, "so one of them must see the other": 0,
+	}
+	forged := 0
+	for seed := range uint64(effort.Cases(600, 20_000)) {
 		h := randomStampedHistory(rand.New(rand.NewPCG(seed, 7)))
-		level := []string{"snapshot-isolation", "serializable"}[seed%2]
-		r := checkText(t, withStartsAt(level), h.String())
+		level := []string{"snapshot-isolation", "serializable", "transactional-prefix"}[seed%3]
+		path := savedAs(t, "h.jsonl", h.String())
+		r, err := checkFileAllowing(t.Context(), path, withStartsAt(level))
+		if err != nil {
+			t.Fatal(err)
+		}
 		if isPossible := h.isPossible(level, nil, 0); r.Kind == spec.Unknown || isPossible == (r.Kind == spec.Violation) {
 			t.Fatalf("seed %d, %s: the reference says %v, but\n%s\n%s", seed, level, isPossible, r, h)
 		}
-		if strings.Contains(r.String(), "so it must see exactly") {
-			byStarts++
+		for sentence := range seen {
+			seen[sentence] += algo.OneIf(strings.Contains(strings.Join(strings.Fields(r.String()), " "), sentence))
 		}
-		if strings.Contains(r.String(), "so it did not commit before then") {
-			byPendingStarts++
+		if r.Kind == spec.Vacuous {
+			continue
+		}
+		if v := verifyChangedProof(t, path, r, nil); v.Answer != verify.Accepted || !isIndependent(v) {
+			t.Fatalf("seed %d, %s: the proof gets %+v\n%s\n%s", seed, level, v, r, h)
+		}
+		if r.Kind != spec.Consistent || h.isPossible("snapshot-isolation", nil, 0) {
+			continue
+		}
+		forged++
+		v := verifyChangedProof(t, path, r, func(proof *verify.File) { proof.Level = "snapshot-isolation" })
+		if v.Answer != verify.Refused || !isIndependent(v) {
+			t.Fatalf("seed %d: a pass at %s, as one at snapshot-isolation, gets %+v\n%s", seed, level, v, h)
 		}
 	}
-	if byStarts < 5 || byPendingStarts == 0 {
-		t.Errorf("only %d violations needed the start of a transaction that writes, and %d that of a pending one",
-			byStarts, byPendingStarts)
+	for sentence, count := range seen {
+		if least := 1 + 4*algo.OneIf(strings.Contains(sentence, "must see")); count < least {
+			t.Errorf("only %d explanations say %q", count, sentence)
+		}
+	}
+	if forged < 5 {
+		t.Errorf("only %d passes break snapshot isolation", forged)
+	}
+}
+
+// stampedLine returns a completed transaction that runs from the time at for 10 ns. Its reads have their results.
+func stampedLine(process, at int, steps, hints string) string {
+	asked := regexp.MustCompile(`\["r",("\w+"),[^\]]*\]`).ReplaceAllString(steps, `["r",$1,null]`)
+	return fmt.Sprintf(`{"process":%d,"f":"txn","in":[%s],"out":[%s],"invoke":%d,"return":%d,"outcome":"ok","hints":{%s}}`+"\n",
+		process, asked, steps, at, at+10, hints)
+}
+
+func headerOf(model string) string {
+	return fmt.Sprintf(`{"pinyon":"history","version":1,"model":%q}`+"\n", model)
+}
+
+func TestLevelAppliesToSnapshotAtStart(t *testing.T) {
+	overlap := func(model, first, second string) string {
+		return headerOf(model) + stampedLine(0, 0, first, `"start_ts":1,"commit_ts":3`) +
+			stampedLine(1, 0, second, `"start_ts":2,"commit_ts":5`)
+	}
+	blind := overlap("rw-register", `["w","x",1]`, `["w","x",2]`)
+	behindSession := headerOf("rw-register") + stampedLine(0, 0, `["w","x",1]`, `"start_ts":1,"commit_ts":3`) +
+		stampedLine(0, 20, `["w","y",2]`, `"start_ts":2,"commit_ts":5`)
+	for _, c := range []struct{ history, level, want string }{
+		{blind, "snapshot-isolation", "T1 and T2 both wrote key x, so one of them must see the other."},
+		{blind, "strong-snapshot-isolation", "both wrote key x"},
+		{blind, "serializable", "consistent: "},
+		{blind, "transactional-prefix", "consistent: "},
+		{overlap("txn-counter", `["add","x",1]`, `["add","x",2]`), "snapshot-isolation", "both wrote key x"},
+		{overlap("txn-set", `["add","x",1]`, `["add","x",2]`), "snapshot-isolation", "both wrote key x"},
+		{overlap("rw-register", `["w","x",1]`, `["w","y",2]`), "snapshot-isolation", "consistent: "},
+		{behindSession, "snapshot-isolation", "consistent: "},
+		{behindSession, "strict-serializable", "consistent: "},
+		{behindSession, "strong-session-snapshot-isolation", "T1 precedes T2 by session."},
+		{behindSession, "strong-session-transactional-prefix", "T1 precedes T2 by session."},
+	} {
+		path := savedAs(t, "h.jsonl", c.history)
+		r, err := checkFileAllowing(t.Context(), path, withStartsAt(c.level))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(strings.Fields(r.String()), " "); !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %q, got %s\n%s", c.level, c.want, got, c.history)
+		}
+		if v := verifyChangedProof(t, path, r, nil); r.Kind != spec.Vacuous && (v.Answer != verify.Accepted || !isIndependent(v)) {
+			t.Errorf("%s: the proof gets %+v\n%s", c.level, v, c.history)
+		}
+	}
+}
+
+func TestMarkersAreNoTimestamps(t *testing.T) {
+	// Between two writes, a transaction reads x, or reads it and writes the same value.
+	history := func(steps, hints string) string {
+		return headerOf("rw-register") + stampedLine(0, 0, `["w","x",1]`, `"start_ts":1001,"commit_ts":1002`) +
+			stampedLine(1, 20, steps, hints) + stampedLine(0, 40, `["w","x",2]`, `"start_ts":1005,"commit_ts":1006`) +
+			stampedLine(0, 60, `["r","x",2]`, `"start_ts":1007`)
+	}
+	check := func(text string) (spec.Kind, string) {
+		r, err := pinyon.CheckFile(t.Context(), savedAs(t, "h.jsonl", text), withStartsAt("snapshot-isolation"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Kind, strings.Join(r.Report.WarningLines(), " ")
+	}
+	const read, rewrite = `["r","x",1]`, `["r","x",1],["w","x",1]`
+	for _, marker := range []string{
+		`-1`, `"-1"`, `-7`, `0`, `"0"`, `9223372036854775807`, `18446744073709551615`, `"18446744073709551615"`,
+		`18446744073709552000`, `"0xFFFFFFFFFFFFFFFF"`,
+	} {
+		for _, text := range []string{
+			history(read, `"start_ts":`+marker),
+			history(read, `"commit_ts":`+marker),
+			history(rewrite, `"start_ts":1003,"commit_ts":`+marker),
+			history(rewrite, `"commit_ts":1004,"start_ts":`+marker),
+		} {
+			if kind, warnings := check(text); kind != spec.Vacuous || !strings.Contains(warnings, "is a marker such as") {
+				t.Errorf("got %v with the warnings %q for\n%s", kind, warnings, text)
+			}
+			// The other timestamps still count.
+			if kind, _ := check(strings.Replace(text, `"start_ts":1007`, `"start_ts":1004`, 1)); kind != spec.Violation {
+				t.Errorf("got %v with a last read at 1004 for\n%s", kind, text)
+			}
+		}
+		if kind, warnings := check(history(read, `"start_ts":1003,"commit_ts":`+marker)); kind != spec.Consistent {
+			t.Errorf("%s beside the start of a read: got %v, %s", marker, kind, warnings)
+		}
+	}
+	// In a store that counts from 0, a snapshot at 0 is empty, but a transaction that starts later cannot commit there.
+	fromZero := func(text string) string { return strings.ReplaceAll(text, `_ts":100`, `_ts":`) }
+	if kind, _ := check(fromZero(history(read, `"start_ts":0`))); kind != spec.Violation {
+		t.Errorf("a read of a later commit at 0: got %v", kind)
+	}
+	if kind, _ := check(fromZero(history(rewrite, `"start_ts":3,"commit_ts":0`))); kind != spec.Vacuous {
+		t.Errorf("a commit at 0 after a start at 3: got %v", kind)
 	}
 }
 

@@ -59,6 +59,9 @@ func climbIsolation(
 	if len(o.Oracles) > 0 && !s.Transactional {
 		implies = levels.ImpliesWithOracles
 	}
+	if len(o.Oracles) > 0 && s.View.Hints["start_ts"] != nil {
+		implies = withStartTimestamps(implies)
+	}
 	for _, r := range known {
 		l.recordIsolationVerdict(implies, r)
 	}
@@ -160,4 +163,19 @@ func climbTransactions(ctx context.Context, s *spec.Subject, o strategy.Options)
 	l.Rungs = append(l.Rungs, iso.Rungs...)
 	l.Strongest = append(l.Strongest, iso.Strongest...)
 	return l, nil
+}
+
+// withStartTimestamps returns the implications that remain if hints say when each transaction took its snapshot. The
+// serial levels ask nothing of that snapshot but its reads. They allow two writers of one key to overlap, for example, and
+// snapshot isolation does not.
+func withStartTimestamps(implies func(stronger, weaker string) bool) func(stronger, weaker string) bool {
+	return func(stronger, weaker string) bool {
+		from := txn.LevelNamed(stronger)
+		to := txn.LevelNamed(weaker)
+		if from == nil || to == nil || from.Strength < txn.Repeatable {
+			return implies(stronger, weaker)
+		}
+		limitsSnapshots := to.Strength == txn.Snapshot || to.Strength == txn.Prefix && to.Name != "transactional-prefix"
+		return !limitsSnapshots && implies(stronger, weaker)
+	}
 }

@@ -1,7 +1,7 @@
 package question
 
 // This file has the clause that a transaction which writes read the state after exactly the commits up to its start
-// timestamp (order.Starts). It extends the clause for exact positions, which says that of a read-only transaction.
+// timestamp (order.Starts), and that the level allows it that snapshot. It extends the clause for exact positions, which says that of a read-only transaction.
 
 import (
 	"errors"
@@ -48,14 +48,18 @@ func testStarts(b budget.Budget, s *Subhistory, commits []int32) error {
 		return startsNotHeld("model "+q.Subject.Model+" does not show which version each read saw",
 			"To check the commits alone, leave out the hint start_ts")
 	}
-	switch p := (txn.Problem{Uses: uses, Rules: r, Budget: b}); {
+	p := txn.Problem{Uses: uses, Rules: r, Budget: b}
+	if q.givesSnapshots() {
+		p.Strength = q.Level.Isolation.Strength
+	}
+	switch {
 	case p.ConfirmStarts(commits, r.Starts()):
 		return nil
 	case !q.givesSnapshots():
 		return startsNotHeld("level "+q.Level.Name+" does not give a transaction one snapshot, and some transaction may "+
 			"not have seen just the commits before its start", chooseSnapshots)
 	}
-	return errors.New("a transaction did not read the snapshot at its start timestamp")
+	return errors.New("a transaction cannot have had the snapshot at its start timestamp")
 }
 
 // namesAllReads reports whether there are steps, and each says which cells it reads.

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/consistency/internal/question"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
@@ -81,8 +82,16 @@ func (c *checker) doubtsOfViolation(o *plan.Outcome, rows []spec.RowClaims) (dou
 		lenient := p.WithMisses()
 		lenient.Budget = c.budget.Share(c.statesForRows(o))
 		// If this search gives up, the violation is not shown to stand either.
-		if lenient.HasOpenSteps() && lenient.Decide(false).Kind != spec.Violation {
-			strict = p.Decide(true) // it passes if the violation needs more, such as the gaps of a log
+		decide := func(p txn.Problem, explain bool) spec.Part {
+			if rows != nil { // a claim is about the row at the commit, and not at the start timestamp
+				return p.Decide(explain)
+			}
+			scratch := *c
+			scratch.opts.Mute = !explain
+			return scratch.withStarts(p, plan.Outcome{Part: p.Decide(explain)}).Part
+		}
+		if lenient.HasOpenSteps() && decide(lenient, false).Kind != spec.Violation {
+			strict = decide(p, true) // it passes if the violation needs more, such as the gaps of a log
 		}
 	})
 	if strict.Kind == spec.Unknown && strict.Reason == "" {

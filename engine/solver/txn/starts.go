@@ -1,11 +1,13 @@
 package txn
 
 // This file holds transactions to their start timestamps (order.Starts): each must have read the state after exactly
-// the commits up to its start.
+// the commits up to its start. At Prefix and Snapshot, that state is also the snapshot of which the level speaks. So it
+// must hold the transaction's predecessors in its session or in real time, and at Snapshot the earlier writers of the
+// cells that it writes (starts_guards.go).
 //
 // The rest of the package already requires that of a read-only transaction with a position. So WithStarts gives every
-// transaction a twin, which is a read-only one that stands at the start timestamp and has the same reads. ConfirmStarts
-// tests a commit order without twins.
+// transaction a twin, which stands at the start timestamp and has the same reads. ConfirmStarts tests a commit order
+// without twins.
 
 import (
 	"slices"
@@ -16,22 +18,37 @@ import (
 	"pinyon/internal/algo"
 )
 
-// WithStarts returns p with the twins, which are numbered after its own transactions. twinOf has, for each twin, the
-// transactions whose reads it repeats. With shareTwins, those of one snapshot have one twin. That only matters if some
-// commit has no timestamp, because they must then all see it or all miss it.
+// WithStarts returns p with a twin for each completed transaction that has a start. The twins are numbered after its own
+// transactions, and twinOf has, for each twin, the transactions whose reads it repeats. With shareTwins, the transactions of
+// one snapshot get a common twin too. That only matters if some commit has no timestamp, because they must then all see it
+// or all miss it.
 //
 // A twin may lack a read that cannot be told apart from its transaction's own writes. So a violation of the result is
 // one of p, but a pass needs ConfirmStarts.
 func (p Problem) WithStarts(starts *order.Starts, shareTwins bool) (_ Problem, twinOf [][]int32) {
 	v := p.Rules.View
-	twinOf = bySnapshot(v.Positions(), starts, shareTwins)
-	originals := slices.Concat(v.Positions(), algo.Map(twinOf, func(txns []int32) int32 { return txns[0] }))
+	completed := algo.Filter(v.Positions(), func(x int32) bool { return !p.Uses.Pending[x] })
+	twinOf = bySnapshot(completed, starts, false /* joinEqual */)
+	ownTwins := slices.Repeat([]int32{-1}, v.N)
+	for i, txns := range twinOf {
+		ownTwins[txns[0]] = int32(v.N + i)
+	}
+	beforeCommit := &order.Edges{To: slices.Concat(make([][]int32, v.N), twinOf)}
+	for _, txns := range bySnapshot(completed, starts, shareTwins) {
+		if len(txns) == 1 {
+			continue
+		}
+		for _, x := range txns { // the common twin has whatever the snapshot of x must have
+			beforeCommit.To[ownTwins[x]] = []int32{x, int32(v.N + len(twinOf))}
+		}
+		twinOf = append(twinOf, txns)
+		beforeCommit.To = append(beforeCommit.To, txns)
+	}
 
 	uses := *p.Uses
 	uses.Steps = slices.Clone(uses.Steps)
 	uses.Pending = slices.Concat(uses.Pending, make([]bool, len(twinOf)))
 	clock := &order.Clock{In: slices.Clone(starts.EarliestCommit), Out: slices.Clone(starts.LatestCommit)}
-	beforeOwnCommit := &order.Edges{To: slices.Concat(make([][]int32, v.N), twinOf)}
 	for _, txns := range twinOf {
 		var reads []spec.CellUse
 		for _, x := range txns {
@@ -42,21 +59,70 @@ func (p Problem) WithStarts(starts *order.Starts, shareTwins bool) (_ Problem, t
 		clock.Out = append(clock.Out, starts.Snapshot[txns[0]])
 	}
 
-	// The twins return when their transactions are called, which makes a good first guess of the order.
-	view := v.Slice(originals)
-	copy(view.Ret[v.N:], view.Call[v.N:])
-	rules := order.NewRules(view)
+	rules := order.NewRules(viewWithTwins(v, twinOf, uses.Pending))
 	for _, source := range p.Rules.Hard {
-		widened := order.Source{Relation: withUnordered(source.Relation, len(twinOf)), Name: source.Name, Hint: source.Hint}
+		relation := withUnordered(source.Relation, len(twinOf))
+		if p.bindsStart(source) {
+			leadToTwins(relation, ownTwins)
+		}
+		widened := order.Source{Relation: relation, Name: source.Name, Hint: source.Hint}
 		fillsSnapshot := func(x int32) bool { return int(x) < v.N && source.IsSeenBy(x) }
 		rules.Hard = append(rules.Hard, widened.SeenBy(fillsSnapshot))
 	}
 	isTwin := func(x int32) bool { return int(x) >= v.N }
 	rules.Hard = append(rules.Hard,
-		order.Source{Relation: clock, Hint: true}.SeenBy(isTwin), order.Source{Relation: beforeOwnCommit, Hint: true})
-	p.Uses = &uses
+		order.Source{Relation: clock, Hint: true}.SeenBy(isTwin), order.Source{Relation: beforeCommit, Hint: true}.SeenBy(isTwin))
+	withTwins := &uses
+	if p.Strength == Snapshot {
+		withTwins = p.addGuards(withTwins, ownTwins)
+	}
+	p.Uses = withTwins
 	p.Rules = rules
 	return p, twinOf
+}
+
+// viewWithTwins returns v with an operation for each twin. pending says which operations of the result are pending.
+func viewWithTwins(v *history.View, twinOf [][]int32, pending []bool) *history.View {
+	view := v.Slice(slices.Concat(v.Positions(), algo.Map(twinOf, func(txns []int32) int32 { return txns[0] })))
+	for x := range view.N {
+		// A twin returns when its transaction is called, which makes a good first guess of the order. So does a pending
+		// transaction that is assumed to have committed.
+		if x >= v.N || view.Info[x] && !pending[x] {
+			view.Ret[x] = view.Call[x]
+		}
+	}
+	view.Info = pending
+	return view
+}
+
+// bindsStart reports whether the snapshot at a start timestamp must hold the predecessors that the source gives its
+// transaction. At the stronger levels, a transaction reads as of its commit.
+func (p Problem) bindsStart(source order.Source) bool {
+	return !source.Hint && (p.Strength == Prefix || p.Strength == Snapshot)
+}
+
+// leadToTwins changes r, a result of withUnordered, so that the predecessors of a transaction precede its twin too.
+func leadToTwins(r order.Relation, twins []int32) {
+	if e, isEdges := r.(*order.Edges); isEdges {
+		for a, successors := range e.To {
+			for _, x := range successors {
+				if twins[x] >= 0 {
+					e.To[a] = append(slices.Clip(e.To[a]), twins[x])
+				}
+			}
+		}
+		return
+	}
+	c := r.(*order.Clock)
+	for x, twin := range twins {
+		if twin < 0 {
+			continue
+		}
+		c.In[twin] = c.In[x]
+		if c.Within != nil {
+			c.Within[twin] = c.Within[x]
+		}
+	}
 }
 
 // bySnapshot returns those of txns that have a start timestamp, in the order of their snapshots. With joinEqual, those
@@ -144,7 +210,7 @@ func withoutUpdates(read spec.CellUse, updates []spec.CellUse) (_ spec.CellUse, 
 }
 
 // ConfirmStarts reports whether the commit order has, at each start timestamp, a snapshot that gives the transactions
-// with that start their results. A commit without a timestamp may lie on either side of a start.
+// with that start their results, and that the level allows them. A commit without a timestamp may lie on either side of a start.
 func (p Problem) ConfirmStarts(commits []int32, starts *order.Starts) bool {
 	if p.confirmStarts(commits, starts) {
 		return true
@@ -161,12 +227,14 @@ func (p Problem) confirmStarts(commits []int32, starts *order.Starts) bool {
 	for at, x := range commits {
 		p.Budget.Check()
 		place := int32(at)
-		if _, isPossible := c.perform(place); !isPossible {
+		afterOtherWriters, isPossible := c.perform(place)
+		if !isPossible {
 			return false
 		}
 		if starts.Snapshot[x] == order.InNever {
 			continue
 		}
+		oldest[x] = max(oldest[x], afterOtherWriters)
 		// A read-only transaction may stand anywhere after its snapshot, but no transaction sees a later commit.
 		newest[x] = min(newest[x], place)
 		for earlier := oldest[x]; len(c.scans) > 0 && earlier < place; earlier++ {
@@ -179,6 +247,8 @@ func (p Problem) confirmStarts(commits []int32, starts *order.Starts) bool {
 	limit := int32(len(commits)) // the oldest snapshot of a later start
 	nextLimit := limit
 	previous := int64(order.InNever)
+	places := order.Places(commits, len(p.Uses.Steps))
+	snapshots := algo.Identity(len(commits)) // by place; a transaction without a start may have the newest
 	for _, txns := range slices.Backward(bySnapshot(commits, starts, true /* joinEqual */)) {
 		if at := starts.Snapshot[txns[0]]; at != previous {
 			limit = nextLimit
@@ -191,12 +261,17 @@ func (p Problem) confirmStarts(commits []int32, starts *order.Starts) bool {
 			all = append(all, reads[x]...)
 		}
 		snapshot = newestSnapshot(all, snapshot, true /* oneSnapshot */)
-		if snapshot < oldest[txns[0]] {
-			return false
+		for _, x := range txns {
+			if snapshot < oldest[x] {
+				return false
+			}
+			snapshots[places[x]] = snapshot
 		}
 		nextLimit = min(nextLimit, snapshot)
 	}
-	return true
+	return !slices.ContainsFunc(p.Rules.Hard, func(source order.Source) bool {
+		return p.bindsStart(source) && snapshotLacksPredecessor(source.Relation, commits, snapshots, len(p.Uses.Steps))
+	})
 }
 
 // snapshotBounds returns, for each transaction of commits with a start, the oldest snapshot that has all the commits

@@ -84,7 +84,6 @@ type verifier struct {
 	ignoresHintsOfRefusals, usesEarlierHints bool
 	hasCheckedAgain                          bool // see repeatCheck
 	skipsPairs                               bool // see order.Rules.SkipsPairs
-	hasStarts                                bool // see order.Starts
 	// hasEarlierRewrites says that the proof takes some rewrites for reads; see withRewritesAsChecked.
 	hasEarlierRewrites bool
 }
@@ -132,9 +131,12 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		v.skipsHints() && !v.showsAllHints(ctx, path) {
 		r.Unshown = "all that the hints say"
 	}
-	// The verifier knows no start timestamps. They may break a pass that it accepts, or prove a violation that it does not.
-	isViolation := p.Verdict == spec.Violation.String()
-	if err == nil && v.hasStarts && !v.hasCheckedAgain && !r.DigestDiffers && (r.Answer == verify.Accepted) != isViolation {
+	// If a violation names no transactions, and the history is too long to try every commit order, the verifier has looked
+	// only for a reason that needs no start timestamps.
+	namesNone := func(part verify.FilePart) bool { return part.Exhausted && part.Transactions == nil }
+	mayRestOnStarts := p.Starts != nil && p.Verdict == spec.Violation.String() &&
+		(r.Answer == verify.NotCheckable || r.Answer == verify.Refused && slices.ContainsFunc(p.Parts, namesNone))
+	if err == nil && mayRestOnStarts && !v.hasCheckedAgain && !r.DigestDiffers {
 		r.Unshown = "start timestamps"
 	}
 	if err == nil && r.Answer == verify.Accepted && v.hasEarlierRewrites && !v.hasCheckedAgain {
@@ -204,7 +206,9 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	// Learns says that the initial state is unknown. If the level needs a known one, the check has tried the
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
-	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles)
+	// If an object has several keys, an order in real time also proves a pass: it counts the versions of all keys together.
+	hasReadsInRealTime := s.View.JoinsKeys() && !v.proof.ReadsByHints && v.proof.Verdict != spec.Violation.String()
+	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles) && !hasReadsInRealTime
 	// Exact hints put each read at the state that it saw, and exact positions do so for the session guarantees. The
 	// model can then learn its state, as at any level with a single order.
 	hasPlacedReads := v.proof.ReadsByHints && v.proof.ExactHints ||
@@ -399,7 +403,7 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	if v.proof.Verdict == spec.Violation.String() {
 		rules.Findings = slices.DeleteFunc(rules.Findings, func(f order.Finding) bool { return f.Anomaly != "" })
 	}
-	v.hasStarts = rules.Starts() != nil
+	v.proof.Starts = startsIn(rules.Starts())
 	v.proof.Positions = nil
 	for i := range rules.Hard {
 		if rules.Hard[i].Positions != nil {
@@ -459,6 +463,20 @@ func readHintsOf(proof *verify.File, whole, part *history.View) brute.ReadHints 
 		Saw:       func(write, read int32) bool { return proof.SawByHints(inWhole(write), inWhole(read)) },
 		Names:     func(write, read int32) bool { return proof.NamedByHints(inWhole(write), inWhole(read)) },
 		MayBeIdle: func(write int32) bool { return proof.MayBeIdle(inWhole(write)) },
+	}
+}
+
+// startsIn returns start timestamps in the form that the verifier takes. starts may be nil.
+func startsIn(starts *order.Starts) *verify.Starts {
+	if starts == nil {
+		return nil
+	}
+	return &verify.Starts{
+		Snapshot: func(op int32) (start int64, isOwnCommit, ok bool) {
+			start = starts.Snapshot[op]
+			return start, start%2 == 0, start != order.InNever
+		},
+		Commit: func(op int32) (earliest, latest int64) { return starts.EarliestCommit[op], starts.LatestCommit[op] },
 	}
 }
 

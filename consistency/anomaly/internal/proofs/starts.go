@@ -1,6 +1,6 @@
 package proofs
 
-// This file explains a transaction that did not read the snapshot at its start timestamp.
+// This file explains a transaction that cannot have had the snapshot at its start timestamp.
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/txn"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -35,6 +36,17 @@ func wrongSnapshots(e *cores.Explorer) *story.Story {
 			say("It %s %s (%s)%s.", verb, s.Label(writer), starts.DescribeCommit(writer), sharedKeys(e.View, writer, reader))
 		}
 	}
+	isolation := txn.LevelNamed(e.Case.Level.Name)
+	for i, first := range ops {
+		for _, second := range ops[i+1:] {
+			if keys := keysOfBothWriters(e.View, first, second); isolation != nil && isolation.Strength == txn.Snapshot && keys != "" {
+				say("%s and %s both wrote %s, so one of them must see the other.", s.Label(first), s.Label(second), keys)
+			}
+			if link := e.Reason(first, second); link != nil && !link.Hint && slices.Contains(e.Proof.Starters, second) {
+				say("%s precedes %s by %s.", s.Label(first), s.Label(second), link.Name)
+			}
+		}
+	}
 	for _, x := range ops {
 		if starts.LatestCommit[x] == order.OutNever && starts.EarliestCommit[x] != order.InNever {
 			say("%s has %s, so it did not commit before then.", s.Label(x), starts.DescribeSnapshot(x))
@@ -54,5 +66,23 @@ func sharedKeys(v *history.View, writer, reader int32) string {
 	if len(keys) == 0 {
 		return ""
 	}
-	return ", which wrote " + phrase.And(algo.Map(keys, func(key history.Value) string { return "key " + key.Label() }))
+	return ", which wrote " + keyNames(keys)
+}
+
+// keysOfBothWriters names the keys that two transactions both wrote, or returns "".
+func keysOfBothWriters(v *history.View, a, b int32) string {
+	ofA := v.Effect(a).Keys
+	ofB := v.Effect(b).Keys
+	if ofA == nil || ofB == nil || v.Key[a] != v.Key[b] {
+		return ""
+	}
+	keys := algo.Filter(ofA.Written.Named, func(key history.Value) bool { return slices.Contains(ofB.Written.Named, key) })
+	if len(keys) == 0 {
+		return ""
+	}
+	return keyNames(slices.Compact(algo.SortedFunc(keys, history.Compare)))
+}
+
+func keyNames(keys []history.Value) string {
+	return phrase.And(algo.Map(keys, func(key history.Value) string { return "key " + key.Label() }))
 }

@@ -478,3 +478,10 @@
   new: ''
   test: TestProductDecidesReadsWithOverdueWrites
   package: consistency
+
+- rule: A read that may miss n writes of a key must follow one of the last n+1, and no particular one.
+  file: jit_joined_keys.go
+  old: 'writes[len(writes)-bound.MayMiss(read)-1:]'
+  new: 'writes[len(writes)-1:]'
+  test: TestStalenessOfTransactionsAgreesWithAllOrders
+  package: internal/pipeline

@@ -466,3 +466,24 @@
   new: 'if d.readsFrom == nil || true {'
   test: TestALateReadMayLackOnlyTheEntryThatAnIdleWriteReports
   package: internal/pipeline
+
+- rule: A marker in place of a timestamp makes a pass vacuous.
+  file: markers.go
+  old: 'if len(lost) > 0 {'
+  new: 'if len(lost) < 0 {'
+  test: TestMarkersAreNoTimestamps
+  package: internal/pipeline
+
+- rule: A negative timestamp is a marker.
+  file: markers.go
+  old: 'return n < 0 || !countsFromZero'
+  new: 'return n == 0 && !countsFromZero'
+  test: TestMarkersAreNoTimestamps
+  package: internal/pipeline
+
+- rule: 0 is a timestamp of a store that counts from 0.
+  file: markers.go
+  old: 'countsFromZero := hasEarly || !hasLate'
+  new: 'countsFromZero := hasEarly && !hasLate && false'
+  test: TestMarkersAreNoTimestamps
+  package: internal/pipeline

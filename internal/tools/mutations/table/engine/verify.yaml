@@ -374,8 +374,8 @@
 
 - rule: A core must miss more writes than the bound.
   file: stale.go
-  old: 's.piece.Missing > 0 && n >= s.piece.Missing'
-  new: 's.piece.Missing > 0 && n+1 >= s.piece.Missing'
+  old: 'acknowledged) >= s.piece.Missing'
+  new: 'acknowledged)+1 >= s.piece.Missing'
   test: TestStaleCoresProveNoMore
   package: consistency
 
@@ -399,8 +399,8 @@
 
 - rule: The sweep lets a read miss as many writes as the level allows.
   file: sweep.go
-  old: '<= next.mayMiss'
-  new: '<= max(next.mayMiss-1, 0)'
+  old: '> limit.mayMiss'
+  new: '> max(limit.mayMiss-1, 0)'
   test: TestSweepDecidesStaleReads
 
 - rule: The sweep starts again without pruning if a read changes the state.
@@ -447,8 +447,8 @@
 
 - rule: The sweep opens a read that misses just as many unopened writes as it may.
   file: sweep_window.go
-  old: 'w.unopenedMisses(op, limit) > limit'
-  new: 'w.unopenedMisses(op, limit) >= limit'
+  old: 'w.unopenedMisses(op, key, limit) > limit'
+  new: 'w.unopenedMisses(op, key, limit) >= limit'
   test: TestSweepDecidesStaleReads
 
 - rule: The sweep counts the unopened writes again after it has opened some.
@@ -465,14 +465,14 @@
 
 - rule: The sweep counts a missed write only once.
   file: sweep_window.go
-  old: 'other.mayMiss++'
+  old: 'limit.mayMiss++'
   new: '_ = other'
   test: TestSweepDecidesStaleReads
 
 - rule: A read does not miss an operation that reuses the slot of a closed write.
   file: sweep_window.go
-  old: 'o.missable.removeAll(closed)'
-  new: '_ = o'
+  old: 'o.limits[i].missable.removeAll(closed)'
+  new: '_ = i'
   test: TestSweepDecidesStaleReads
 
 - rule: The verifier counts only the missed writes of a read's key, unless the level counts all.
@@ -803,3 +803,17 @@
   old: 'if greatest < 0 || r.In[op] > r.In[greatest] {'
   new: 'if true {'
   test: TestTheFormsOfARelationEqualAllPairs
+
+- rule: The verifier lets no two writers of a key overlap between their timestamps.
+  file: isolation_starts.go
+  old: 'e.rule == snapshotView && e.writeCommonCell(earlier, x)'
+  new: 'false'
+  test: TestStartTimestampsAgreeWithAllOrders
+  package: internal/pipeline
+
+- rule: The verifier holds the reads of a transaction to its start timestamp.
+  file: isolation_starts.go
+  old: '!e.allReadFrom(txns, length)'
+  new: 'false'
+  test: TestStartTimestampsAgreeWithAllOrders
+  package: internal/pipeline

@@ -512,3 +512,17 @@
   new: 'IsMonotonic: true'
   test: TestClassesOfReadsOnDemandEqualBrute
   package: consistency
+
+- rule: A bound in versions counts the writes of each key of a transaction separately.
+  file: missing.go
+  old: 'return !b.all && v.JoinsKeys()'
+  new: 'return false'
+  test: TestStalenessIsCountedByKey
+  package: internal/pipeline
+
+- rule: A write is overdue only for the reads of its own keys within an object.
+  file: joined_keys.go
+  old: 'r.Hard[i] = r.Hard[i].OnCommonKeys(v, amongWrites)'
+  new: '_ = amongWrites'
+  test: TestStalenessOfTransactionsAgreesWithAllOrders
+  package: internal/pipeline

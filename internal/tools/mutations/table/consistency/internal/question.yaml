@@ -96,8 +96,8 @@
 
 - rule: A hinted read must see one of the last k versions.
   file: hinted_reads.go
-  old: 'read.writes+added >= limit &&'
-  new: 'read.writes+added > limit &&'
+  old: 'int(read.writes)+1 >= m.Versions &&'
+  new: 'int(read.writes)+1 > m.Versions &&'
   test: TestBothFormsOfAWindowAgree
   package: consistency
 

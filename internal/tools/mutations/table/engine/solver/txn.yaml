@@ -409,3 +409,24 @@
   old: 'e.link(w, w, e.addInference(f))'
   new: ''
   test: TestAgainstReference
+
+- rule: The snapshot at a start timestamp has the earlier writers of the keys that its transaction writes.
+  file: starts.go
+  old: 'oldest[x] = max(oldest[x], afterOtherWriters)'
+  new: 'oldest[x] = max(oldest[x], 0*afterOtherWriters)'
+  test: TestStartTimestampsAgreeWithAllOrders
+  package: internal/pipeline
+
+- rule: At snapshot isolation, no writer of a key commits between a twin and its transaction.
+  file: starts.go
+  old: 'withTwins = p.addGuards(withTwins, ownTwins)'
+  new: '_ = ownTwins'
+  test: TestStartTimestampsAgreeWithAllOrders
+  package: internal/pipeline
+
+- rule: The snapshot at a start timestamp has the predecessors that the level gives its transaction.
+  file: starts.go
+  old: 'return !source.Hint && (p.Strength == Prefix || p.Strength == Snapshot)'
+  new: 'return false'
+  test: TestLevelAppliesToSnapshotAtStart
+  package: internal/pipeline
