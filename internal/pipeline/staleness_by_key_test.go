@@ -203,3 +203,28 @@ func TestStalenessIsCountedByKey(t *testing.T) {
 		}
 	}
 }
+
+func TestWritesOfOtherKeysDoNotAgeARead(t *testing.T) {
+	write := func(key, call, ret int) keyedTxn {
+		return keyedTxn{keys: []int{key}, values: []int{1}, writes: true, call: call, ret: ret}
+	}
+	for level, txns := range map[string][]keyedTxn{
+		// The first read puts the write of key 1 after the slow write of key 0, which the second read may still miss.
+		"max-staleness:12ns": {
+			write(0, 0, 900), write(1, 10, 20), {keys: []int{0, 1}, values: []int{1, 0}, call: 1, ret: 15},
+			{keys: []int{0}, values: []int{0}, call: 500, ret: 510},
+		},
+		// The read misses the second write of key 0, and a write of key 1 that returned before that one began.
+		"max-staleness:1": {
+			{keys: []int{0}, values: []int{2}, writes: true, call: 0, ret: 5}, write(1, 10, 20), write(0, 30, 40),
+			{keys: []int{0, 1}, values: []int{2, 0}, call: 100, ret: 110},
+		},
+	} {
+		for _, laterWrites := range []int{0, 60} {
+			r, err := checkFileAllowing(t.Context(), savedAs(t, "h.jsonl", textOfTxns(txns, laterWrites)), pinyon.Options{Level: level})
+			if err != nil || r.Kind != spec.Consistent {
+				t.Errorf("%s, with %d later writes: got %v, %v", level, laterWrites, r, err)
+			}
+		}
+	}
+}

@@ -483,5 +483,5 @@
   file: jit_joined_keys.go
   old: 'writes[len(writes)-bound.MayMiss(read)-1:]'
   new: 'writes[len(writes)-1:]'
-  test: TestStalenessOfTransactionsAgreesWithAllOrders
+  test: TestWritesOfOtherKeysDoNotAgeARead
   package: internal/pipeline

@@ -524,5 +524,5 @@
   file: joined_keys.go
   old: 'r.Hard[i] = r.Hard[i].OnCommonKeys(v, amongWrites)'
   new: '_ = amongWrites'
-  test: TestStalenessOfTransactionsAgreesWithAllOrders
+  test: TestWritesOfOtherKeysDoNotAgeARead
   package: internal/pipeline
