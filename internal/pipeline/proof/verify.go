@@ -206,9 +206,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	// Learns says that the initial state is unknown. If the level needs a known one, the check has tried the
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
-	// If an object has several keys, an order in real time also proves a pass: it counts the versions of all keys together.
-	hasReadsInRealTime := s.View.JoinsKeys() && !v.proof.ReadsByHints && v.proof.Verdict != spec.Violation.String()
-	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles) && !hasReadsInRealTime
+	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles) && !v.passesInRealTime(s)
 	// Exact hints put each read at the state that it saw, and exact positions do so for the session guarantees. The
 	// model can then learn its state, as at any level with a single order.
 	hasPlacedReads := v.proof.ReadsByHints && v.proof.ExactHints ||
@@ -270,6 +268,12 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 			"the numbering of the writes, or the gaps in the log")
 	}
 	return r, errs.Located(path, err)
+}
+
+// passesInRealTime reports whether the proof is of a pass for an object with several keys, and has its reads at their places
+// in real time. Such an order counts the versions of all keys together, which is stricter, and so proves the pass too.
+func (v *verifier) passesInRealTime(s *spec.Subject) bool {
+	return !v.proof.ReadsByHints && v.proof.Verdict != spec.Violation.String() && s.View.JoinsKeys()
 }
 
 // lendReference lets the verifier of p call the reference implementation on parts of s.
