@@ -1,7 +1,7 @@
 package models
 
 // This file is the model extent: the bytes of one file in a distributed file system, with writes, reads, truncations
-// and fsyncs from several nodes. extent_decode.go decodes its operations.
+// and fsyncs from several nodes. extent_decode.go decodes its operations, and extent_size.go tracks the size.
 //
 // A read must return the latest write of each byte, with one exception: a write that was neither synced nor read may be
 // lost if its node crashes. The model does not guess which writes a crash undid. It keeps the unsynced writes on top of
@@ -36,7 +36,7 @@ import (
 )
 
 // byteRun is the bytes that one operation wrote or read. Its range may be longer than data, and the rest is then zeros.
-// The model does not tell a zero from a hole or from the end of the file, so a truncation is a write of zeros without
+// The bytes do not tell a zero from a hole or from the end of the file, so a truncation is a write of zeros without
 // an end.
 type byteRun struct {
 	spec.Places
@@ -67,11 +67,14 @@ type fileBytes struct {
 	durable rangeMap[*byteRun]            // what no crash can undo; nil where the content is not known
 	dirty   rangeMap[List[unsyncedWrite]] // the writes on top of that, oldest first
 	losses  Tree[*crash]                  // by node, the latest crash that a read has shown to have undone a write
+	size    fileSize
 }
 
 // withDurable makes c the durable content of the range p, with the given unsynced writes on top.
 func (s fileBytes) withDurable(p spec.Places, c *byteRun, dirty ...unsyncedWrite) fileBytes {
-	return fileBytes{durable: s.durable.with(p, c), dirty: s.dirty.with(p, ListOf(dirty...)), losses: s.losses}
+	s.durable = s.durable.with(p, c)
+	s.dirty = s.dirty.with(p, ListOf(dirty...))
+	return s
 }
 
 // extentStep performs one operation. in.crash is the next crash of its node or of its client, or nil.
@@ -82,13 +85,18 @@ func extentStep(s fileBytes, in *extentIn, out *extentOut) (fileBytes, refusal) 
 		if wrong != nil {
 			return s, func() string { return s.why(out.byteRun, wrong.run, wrong.at, wrong.want) }
 		}
-		return next, nil
+		size, wrongSize := s.size.read(out.byteRun)
+		next.size = size
+		return next, wrongSize
 	case in.f == "fsync" && out != nil && out.errno == "":
 		return s.sync(in)
-	case in.f == "fallocate": // it may or may not zero its range
-		return s.withDurable(in.Places, nil), nil
 	case in.f == "read" || in.f == "fsync": // without a result, or with an error
 		return s, nil
+	}
+	s.size = s.size.after(in)
+	switch {
+	case in.f == "fallocate": // it may or may not zero its range
+		return s.withDurable(in.Places, nil), nil
 	case in.crash == nil: // a write or truncation whose node does not crash afterwards
 		return s.withDurable(in.Places, &in.byteRun), nil
 	}
@@ -104,6 +112,7 @@ func (s fileBytes) sync(in *extentIn) (fileBytes, refusal) {
 	if loss := s.losses.Get(history.String(in.node)); loss != nil && in.latestCall < loss.at {
 		return s, refuse("%s: a read missed a write that %s synced before it crashed", lostWrite, in.node)
 	}
+	s.size = s.size.sync(in)
 	for p, list := range s.dirty.runsIn(allPositions) {
 		writes := list.Slice()
 		for i, w := range slices.Backward(writes) {
@@ -116,15 +125,16 @@ func (s fileBytes) sync(in *extentIn) (fileBytes, refusal) {
 	return s, nil
 }
 
-// mayMiss reports whether the read in may have happened after the crash that can undo write. A read on the crashed node
-// itself must have been called after the crash, since it could not have run across it.
-func (in *extentIn) mayMiss(write *extentIn) bool {
+// mayMiss reports whether the read in may have happened after k, the crash that can undo a change made on the
+// given node. A read on the crashed node itself must have been called after the crash, since it could not have run
+// across it.
+func (in *extentIn) mayMiss(node string, k *crash) bool {
 	// The second test says that the whole node crashed. If only the writer's client did, other clients on its node
 	// can read across the crash.
-	if in.node == write.node && write.crash.name == in.node {
-		return in.latestCall >= write.crash.at
+	if in.node == node && k.name == in.node {
+		return in.latestCall >= k.at
 	}
-	return in.latestReturn >= write.crash.at
+	return in.latestReturn >= k.at
 }
 
 // source finds where the read c got its byte at pos. base is the durable content there, and writes are the unsynced
@@ -135,7 +145,7 @@ func (c *byteRun) source(pos int64, base *byteRun, writes []unsyncedWrite) (inde
 		if !w.lost && w.at(pos) == c.at(pos) {
 			return i, nil
 		}
-		if !c.operation.mayMiss(w.operation) {
+		if !c.operation.mayMiss(w.operation.node, w.operation.crash) {
 			return i, w.byteRun
 		}
 	}
@@ -325,13 +335,16 @@ func (s fileBytes) String() string {
 // extentNeeds returns the offsets at which pending writes matter to a completed operation. They matter to a write that
 // overlaps them, and to a read: at its first wrong byte if it has one. An fsync needs none (its Places are empty):
 // a pending write placed before the fsync could become durable, which allows no read that placing it afterwards
-// would not.
+// would not. A wrong size is mended only by a truncation, or by a write that reaches as far as the read's data.
 func extentNeeds(s fileBytes, in *extentIn, out *extentOut) []spec.Places {
 	if in.f != "read" || out == nil {
 		return []spec.Places{in.Places}
 	}
 	if _, wrong := s.read(out.byteRun); wrong != nil {
 		return []spec.Places{singlePlace(wrong.at)}
+	}
+	if _, wrongSize := s.size.read(out.byteRun); wrongSize != nil {
+		return []spec.Places{{From: max(0, out.dataEnd()-1), To: noEnd}}
 	}
 	return []spec.Places{out.Places}
 }

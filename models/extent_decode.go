@@ -133,6 +133,7 @@ func bindExtent(s decodedHistory[*extentIn, extentOut]) (m spec.Model[fileBytes,
 	if s.startsEmpty() {
 		// A new file is zeros that no crash can undo. They belong to an operation without a name.
 		first = first.withDurable(allPositions, &byteRun{Places: allPositions, operation: &extentIn{}})
+		first.size = newFileSize(exactSize(0), nil)
 	}
 	return withReasons(spec.Model[fileBytes, *extentIn, extentOut]{
 		Init:    func() fileBytes { return first },
@@ -168,7 +169,7 @@ func (in *extentIn) applyLength(out *extentOut) bool {
 		if out.To < out.From || in.To > in.From && out.To > in.To {
 			return false
 		}
-		if out.To < in.To { // the file ends here, which the model treats as zeros without an end
+		if out.To < in.To { // the file ends here, which the bytes treat as zeros without an end
 			out.To = noEnd
 		}
 	}

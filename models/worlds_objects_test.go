@@ -113,6 +113,23 @@ type doomedFile struct {
 	bytes  [4]int
 	doomed [3]bool
 	missed bool // by a read, even if the byte was overwritten since
+	size   int
+	// After the crash, the size may be anything from least to most.
+	least, most int
+}
+
+// resized returns w with its size raised to floor, or lowered to ceiling.
+func (w doomedFile) resized(floor, ceiling int, losable bool) doomedFile {
+	resize := func(size int) int { return min(max(size, floor), ceiling) }
+	w.size = resize(w.size)
+	if losable {
+		w.least = min(w.least, resize(w.least))
+		w.most = max(w.most, resize(w.most))
+	} else {
+		w.least = resize(w.least)
+		w.most = resize(w.most)
+	}
+	return w
 }
 
 func (w doomedFile) write(from int, data []int, losable bool, may func(doomedFile, string)) {
@@ -131,7 +148,9 @@ func extentWorlds() worlds[doomedFile] {
 	type W = doomedFile
 	var starts []W
 	for _, bytes := range digits(3, 3) {
-		starts = append(starts, W{bytes: bytes})
+		for size := 3; size >= 0 && bytes[size] == 0; size-- {
+			starts = append(starts, W{bytes: bytes, size: size, least: size, most: size})
+		}
 	}
 	list := func(data []int) string { return strings.ReplaceAll(fmt.Sprint(data), " ", ",") }
 	return worlds[W]{model: objectModel("extent"), starts: starts, crashes: true, choose: func(r *worldRun[W], op *worldOp[W]) {
@@ -144,29 +163,41 @@ func extentWorlds() worlds[doomedFile] {
 		op.run = func(w W, _ int, may func(W, string)) {
 			switch op.f {
 			case "write":
-				w.write(from, data, losable, may)
+				w.resized(from+len(data), 3, losable).write(from, data, losable, may)
 			case "truncate":
-				w.write(from, make([]int, 3-from), losable, may)
+				w.resized(from, from, losable).write(from, make([]int, 3-from), losable, may)
 			case "fallocate":
 				for b := range 3 {
 					w.write(from, []int{b}, false, may)
+					w.resized(from+1, 3, false).write(from, []int{b}, false, may)
 				}
 			case "fsync":
 				if may(w, `"EIO"`); !alive || w.doomed == [3]bool{} && !w.missed {
+					if alive {
+						w.least, w.most = w.size, w.size
+					}
 					may(w, "")
 				}
 			default:
+				least, most := w.least, w.most
+				if alive || op.pending || op.ret < r.crash {
+					least, most = w.size, w.size
+				}
 				for pos := from; pos < 3; pos++ {
 					if w.doomed[pos] && (alive || op.pending || op.ret < r.crash) {
 						return
 					}
-					if w.missed = w.missed || w.doomed[pos]; pos+1 == from+len(data) {
-						may(w, list(w.bytes[from:pos+1]))
+					if w.missed = w.missed || w.doomed[pos]; pos+1 == from+len(data) && pos < most {
+						may(w.resized(pos+1, 3, false), list(w.bytes[from:pos+1]))
 					}
 				}
 				for end := 2; end >= from && w.bytes[end] == 0; end-- { // the file may end here
-					if end < from+len(data) {
-						may(w, list(w.bytes[from:end]))
+					floor := end
+					if end == from { // an empty result does not show that the file reaches so far
+						floor = 0
+					}
+					if end < from+len(data) && least <= end && floor <= most {
+						may(w.resized(floor, end, false), list(w.bytes[from:end]))
 					}
 				}
 			}
