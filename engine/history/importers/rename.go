@@ -64,15 +64,41 @@ func (s *source) reportUnmatched(h *history.Raw, m *Mapping, r *Report) {
 type fieldRenamer struct {
 	to   map[string]string // the new name of each field; "" drops it
 	used map[string]bool
+	// ignoresCase says that the names in to and used are in lower case, and match a field in any case.
+	ignoresCase bool
 }
 
 // renameFields applies the assignments of the mapping m, if it has any. It fails if one names a field that no
-// operation has, since that is most likely a slip.
+// operation has, since that is most likely a slip. Models ignore the case of a field's name, so an assignment does too
+// if no field has exactly its name.
 func renameFields(h *history.Raw, m *Mapping) error {
 	if len(m.fields) == 0 {
 		return nil
 	}
-	r := fieldRenamer{to: m.fields, used: map[string]bool{}}
+	exact := fieldRenamer{to: m.fields, used: map[string]bool{}}
+	if err := exact.renameAll(h); err != nil {
+		return err
+	}
+	for _, name := range algo.SortedKeys(m.fields) {
+		if exact.used[name] || h.Len() == 0 {
+			continue
+		}
+		anyCase := fieldRenamer{
+			to: map[string]string{strings.ToLower(name): m.fields[name]}, used: map[string]bool{}, ignoresCase: true,
+		}
+		if err := anyCase.renameAll(h); err != nil {
+			return err
+		}
+		if len(anyCase.used) == 0 {
+			return &history.Error{Path: h.Path, Msg: fmt.Sprintf(
+				"the mapping has field.%s, but no input or output has a field of that name", name)}
+		}
+	}
+	return nil
+}
+
+// renameAll renames the fields of all inputs and outputs of h.
+func (r fieldRenamer) renameAll(h *history.Raw) error {
 	for i := range h.Len() {
 		op := h.Op(i)
 		var err error
@@ -83,12 +109,6 @@ func renameFields(h *history.Raw, m *Mapping) error {
 			return h.Errorf(i, "after the mapping has renamed its fields, a value has a %v", err)
 		}
 		h.Set(i, &op)
-	}
-	for _, name := range algo.SortedKeys(r.to) {
-		if !r.used[name] && h.Len() > 0 {
-			return &history.Error{Path: h.Path, Msg: fmt.Sprintf(
-				"the mapping has field.%s, but no input or output has a field of that name", name)}
-		}
 	}
 	return nil
 }
@@ -112,6 +132,9 @@ func (r fieldRenamer) rename(v history.Value) (history.Value, error) {
 	var kept []history.Member
 	for _, member := range members {
 		name, _ := member.Key.Str()
+		if r.ignoresCase {
+			name = strings.ToLower(name)
+		}
 		if to, isMapped := r.to[name]; isMapped {
 			r.used[name] = true
 			if to == "" {
