@@ -229,7 +229,7 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []history.Value) (c
 	}
 	if c.Adds == 0 {
 		// All changes are deletes with unknown results. Add a case for each delete of one key that may be the first to
-		// find its key, and one case for all deletes of ranges. The last case is that none finds a key.
+		// find its key, and one for each delete of a range. The last case is that none finds a key.
 		deletesSome := func(conds ...spec.Cond) spec.Case {
 			conds = slices.Concat(c.If, conds)
 			return spec.Case{If: conds, Spans: c.Spans, Adds: 1, Clears: c.Clears, Changes: c.Changes}
@@ -238,8 +238,10 @@ func etcdBranch(conds []spec.Cond, ops List[EtcdOp], results []history.Value) (c
 			cases = append(cases, deletesSome(keyExists(w.Key, 1)))
 			c.If = append(c.If, keyExists(w.Key, 0))
 		}
-		if len(c.Clears) > 0 {
-			cases = append(cases, deletesSome())
+		for _, span := range c.Clears {
+			findsKey := deletesSome()
+			findsKey.Spans = append(slices.Clip(c.Spans), spec.Span{From: span.From, To: span.To, Count: 1, OrMore: true})
+			cases = append(cases, findsKey)
 		}
 		c.Spans = slices.Concat(c.Spans, c.Clears) // the Count of each is 0
 		c.Clears = nil

@@ -72,6 +72,7 @@ type Cond struct {
 type Span struct {
 	From, To string
 	Count    int64
+	OrMore   bool // at least Count keys exist
 }
 
 // Change writes or deletes a key.

@@ -282,7 +282,8 @@ func (c *compiler) keysIn(span spec.Span) []int32 {
 // the range is absent, which says the same in a more useful form.
 func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
 	keys := c.keysIn(span)
-	if len(keys) <= 1 || c.absenceConditions+len(keys) <= maxAbsenceConditions {
+	mayNameEachKey := len(keys) <= 1 || c.absenceConditions+len(keys) <= maxAbsenceConditions
+	if mayNameEachKey && !span.OrMore {
 		named := map[int32]bool{}
 		for _, cond := range w.conditions {
 			if cond.field == exists && cond.exact() && cond.lo == 1 {
@@ -299,7 +300,7 @@ func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
 			return
 		}
 	}
-	w.counts = append(w.counts, keyCount{keys: keys, n: span.Count})
+	w.counts = append(w.counts, keyCount{keys: keys, n: span.Count, orMore: span.OrMore})
 }
 
 // expiryCases returns the cases that replace w, a case of x in which an owner expires. If w does

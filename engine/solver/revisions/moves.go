@@ -203,9 +203,10 @@ func (s *search) movesByOperation(n node, moves []move) (all []move) {
 func (s *search) whyIllegal(w *opCase, x int32) *deadEnd {
 	var end deadEnd
 	fails := func(cond condition) bool { return !cond.holds(&s.keyStates[cond.key]) }
+	isMiscounted := func(c keyCount) bool { return !c.allows(s.countExisting(c)) }
 	if i := slices.IndexFunc(w.conditions, fails); i >= 0 {
 		end.conditions = []condition{w.conditions[i].negated()}
-	} else if i := slices.IndexFunc(w.counts, func(c keyCount) bool { return s.countExisting(c) != c.n }); i >= 0 {
+	} else if i := slices.IndexFunc(w.counts, isMiscounted); i >= 0 {
 		// Too many keys are absent (0), or too many exist (1). The count stays wrong while those
 		// keys stay so.
 		c := w.counts[i]

@@ -98,11 +98,14 @@ type condition struct {
 	outside bool
 }
 
-// keyCount is the condition that exactly n of these keys exist.
+// keyCount is the condition that exactly n of these keys exist, or with orMore at least n.
 type keyCount struct {
-	keys []int32
-	n    int64
+	keys   []int32
+	n      int64
+	orMore bool
 }
+
+func (c keyCount) allows(existing int64) bool { return existing == c.n || c.orMore && existing > c.n }
 
 // write stores a value and an owner in a key. With the value 0 it deletes the key. With the value 0
 // and an owner, it deletes the key only if the key has that owner.
