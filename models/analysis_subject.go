@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // maxFindingsShown is how many findings of an analysis a report lists, for each key and among the notices.
@@ -65,7 +66,8 @@ func (a Analysis) bind(h *history.Raw, o Options, model standIn) (*spec.Subject,
 	s.Analyses = []spec.Analysis{answers}
 	s.Traits = a.Traits
 	s.Guesses = r.Guesses
-	s.Notices = findingLines(slices.DeleteFunc(slices.Clone(r.Findings), func(f Finding) bool { return f.Bad }))
+	s.Notices = findingLines(algo.Filter(r.Findings, func(f Finding) bool { return !f.Bad && f.Unchecked == "" }))
+	s.Warnings = warningsOfUnchecked(r.Findings)
 	s.Refusable = func(x int32) bool {
 		part := answers.PartOf(x)
 		return part.Kind != spec.Vacuous || part.Partly
@@ -83,6 +85,17 @@ func (a Analysis) bind(h *history.Raw, o Options, model standIn) (*spec.Subject,
 		}
 	}
 	return s, r, nil
+}
+
+// warningsOfUnchecked returns a warning for each kind of thing that an analysis could not check. It describes the first
+// key that has it.
+func warningsOfUnchecked(findings []Finding) (warnings spec.Remarks) {
+	for _, f := range findings {
+		if kind := remark.AnalysisIncomplete.About(f.Name); f.Unchecked != "" && !kind.In(warnings) {
+			warnings = append(warnings, kind.Warning(f.Unchecked, history.Readable(f.Text)))
+		}
+	}
+	return warnings
 }
 
 // refusalsOf returns the last completed operation of each violation among the findings, with the reason.

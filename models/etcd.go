@@ -74,6 +74,8 @@ type EtcdState struct {
 	Revision int64
 	Keys     Tree[EtcdKey]
 	Leases   Map
+	// past has the keys at each earlier revision. Only the model that Etcd returns fills it in; see etcd_past.go.
+	past rangeMap[etcdSnapshot]
 }
 
 // Etcd is a whole etcd store, empty at the given revision (a new one is at 1).
@@ -83,11 +85,23 @@ type EtcdState struct {
 // count and more, for put prev_kv (null for none), for delete deleted and
 // prev_kvs, for txn succeeded and results. A revision or
 // version of 0 is not known either, except for the revision of a store that
-// starts at 0. A range as of an earlier revision, and a compaction, only need
-// the revision to exist: states do not keep the past. Leases do not expire, and
-// a put under a lease that is not there is impossible. The model that Lookup
-// returns for "etcd" also checks what a range as of an earlier revision returned.
+// starts at 0. So include the fields that are empty, which etcd's JSON leaves out.
+// A range as of an earlier revision must return what the store held then. It is
+// an error if that revision is before the start. A compaction only needs its
+// revision to exist. Leases do not expire, and a put under a lease that is not
+// there is impossible.
+//
+// The states keep the whole past, which slows a search if the answers lack
+// revisions. The model that Lookup returns for "etcd" avoids that.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
+	m := etcdOfPresent(revision)
+	m.Step = keepingPast(m.Step)
+	m.Revisions.Cases = etcdCasesSince(revision)
+	return m
+}
+
+// etcdOfPresent is Etcd without the past. A range as of an earlier revision only needs the revision to exist.
+func etcdOfPresent(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 	step := etcdStep
 	if revision == 0 {
 		step = etcdStepFromZero

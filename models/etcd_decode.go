@@ -312,7 +312,7 @@ func etcdAnswers() map[string]decode.Shape {
 	return map[string]decode.Shape{
 		"range": answer([]decode.Field{kvs, number("count"), revision, acknowledged, kept("more")},
 			"deleted", "results", "prev_kv", "prev_kvs").
-			Noting("kvs is a list of {key, value, mod_revision, create_revision, version}; omitted fields are not checked"),
+			Noting("kvs is a list of {key, value, mod_revision, create_revision, version}"),
 		"delete": decode.OneOf(countOfRange, counted, deleted).Called(deleted.Form() + ", or only the number deleted"),
 		"txn": answer([]decode.Field{
 			succeeded, decode.Optional("results", decode.ListOf(decode.OneOf(result, wrapped).Called(result.Form())), "responses"),
@@ -388,11 +388,21 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 }
 
 func etcdEntry() Entry {
+	e := etcdWith("etcd", omissionUnstated)
+	e.options = []option{
+		wordOption("json", func(name string) Entry { return etcdWith(name, omittedIsEmpty) }),
+		wordOption("partial", func(name string) Entry { return etcdWith(name, omittedIsNotLogged) }),
+	}
+	return e
+}
+
+// etcdWith returns the entry of the model or of a variant.
+func etcdWith(name string, omitted omissionMeaning) Entry {
 	e := Entry{
-		Name: "etcd",
+		Name: name,
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
-			"Leases do not expire. A range as of an earlier revision must return what the store held then, " +
-			"unless that was before the start.",
+			"Leases do not expire. A range as of an earlier revision must return what the store held then. " +
+			"A field that an answer lacks is empty with etcd:json, and was not recorded with etcd:partial.",
 		Initial:    "The store starts empty, at revision 1. To start at another revision, give it to --init.",
 		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,
@@ -400,13 +410,13 @@ func etcdEntry() Entry {
 	ops := decode.Decoders(etcdOps())
 	e.Traits.Unsuited = func(h *history.Raw, _ func(string) bool) error { return refuseExpiringLeases(h, ops) }
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		hasPast := false
-		s, err := bindable(e, ops, func(initial history.Value) (decode.Eraser, error) {
-			start, err := etcdStart(initial)
-			return func(requests *decode.ViewOps, _ bool) (s *spec.Subject, err error) {
-				s, hasPast, err = eraseEtcd(requests, start)
-				return s, err
-			}, err
+		binding := etcdBinding{name: name, omitted: omitted}
+		if omitted == omissionUnstated && isEtcdReport(h) {
+			binding.omitted = omittedIsNotLogged
+		}
+		s, err := bindable(e, ops, func(initial history.Value) (_ decode.Eraser, err error) {
+			binding.start, err = etcdStart(initial)
+			return binding.erase, err
 		}).Bind(h, o)
 		if err != nil {
 			return nil, err
@@ -414,15 +424,58 @@ func etcdEntry() Entry {
 		if err := cmp.Or(refuseUnclearDeletes(s, h), refuseUnnamedGrants(s, h)); err != nil {
 			return nil, err
 		}
-		// A grant with a time to live bears on any later violation, so it must not be discarded.
-		s.Separable = s.Separable && !hasPast && !hasExpiringLease(h, ops)
-		warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
+		// A grant with a time to live bears on any later violation, so it must not be discarded. And if there are
+		// ranges at past revisions, the model was made for this very history.
+		s.Separable = s.Separable && len(binding.past.ids) == 0 && !hasExpiringLease(h, ops)
+		if binding.openOmission != nil {
+			doubtOmission(s, h, *binding.openOmission, o.hasKey != nil)
+		}
+		binding.past.warnOfRangesBeforeStart(s, h)
+		warnOfZeroNumbers(s, h, binding.start == 0)
 		addCompactionRule(s, h)
 		return s, nil
 	}
 	documented := e // a copy, since bindable appends to the Ops of e for each history
 	documented.Ops = decode.OpDocs(ops)
 	return documented
+}
+
+// etcdBinding pairs the operations of one history with their model.
+type etcdBinding struct {
+	name    string // of the model or its variant
+	omitted omissionMeaning
+	start   int64 // the initial revision
+
+	// The rest is set by erase.
+	past         *pastRanges
+	openOmission *omission // the first of which the user has not said what it means, or nil
+}
+
+// erase is the decode.Eraser of the model.
+func (b *etcdBinding) erase(o *decode.ViewOps, _ bool) (_ *spec.Subject, err error) {
+	ops := (*decode.TypedViewOps[EtcdIn, history.Value])(o)
+	n := o.View.N
+	calls := &etcdCalls{In: make([]EtcdIn, n), Out: make([]history.Value, n), Known: make([]bool, n)}
+	for x := range int32(n) {
+		if calls.Known[x], err = ops.Decode(x, &calls.In[x], &calls.Out[x]); err != nil {
+			return nil, err
+		}
+	}
+	switch b.omitted {
+	case omittedIsEmpty:
+		calls.Out, _ = fillOmitted(calls)
+	case omissionUnstated:
+		_, b.openOmission = fillOmitted(calls)
+	}
+	b.past = findPastRanges(calls, b.start)
+	if len(b.past.ids) > 0 {
+		m := b.past.model()
+		m.Name = b.name
+		return spec.EraseOperations(o.About, o.View, calls, m)
+	}
+	m := etcdOfPresent(b.start)
+	m.Name = b.name
+	return spec.EraseOperations(o.About, o.View, calls, m)
 }
 
 // etcdStart returns the revision at which the store starts, given the initial value.

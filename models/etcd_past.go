@@ -6,12 +6,17 @@ package models
 // the ranges of a recorded history are known in advance. Whenever the store leaves a revision, the model answers the
 // ranges that ask for it, and remembers only those whose recorded answer is wrong. It refuses them when their turn
 // comes. So along every order that can succeed, the state has nothing to remember.
+//
+// The function Etcd makes a model before there is a history, so its states do keep the whole past (keepingPast).
 
 import (
+	"cmp"
 	"fmt"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 )
 
@@ -26,6 +31,8 @@ type pastRanges struct {
 	start      int64 // the initial revision; nothing is known of earlier ones
 	ids        map[pastRange]history.Value
 	byRevision map[int64][]pastRange
+	// beforeStart has, for each range whose result is about a revision before the start, the position of its request.
+	beforeStart []int32
 }
 
 // etcdWithPast is a store, with the right answers to the ranges that are wrong about its past, by their ids.
@@ -34,34 +41,33 @@ type etcdWithPast struct {
 	corrections Map
 }
 
-// eraseEtcd pairs the operations with the model of a store that starts at the given revision. hasPast says that some
-// are ranges at past revisions, so that the model was made for this very history.
-func eraseEtcd(o *decode.ViewOps, start int64) (s *spec.Subject, hasPast bool, err error) {
-	ops := (*decode.TypedViewOps[EtcdIn, history.Value])(o)
+// findPastRanges collects the ranges of the calls, for a store that starts at the given revision.
+func findPastRanges(calls *etcdCalls, start int64) *pastRanges {
 	past := &pastRanges{start: start, ids: map[pastRange]history.Value{}, byRevision: map[int64][]pastRange{}}
-	n := o.View.N
-	decoded := &spec.Decoded[EtcdIn, history.Value]{
-		In: make([]EtcdIn, n), Out: make([]history.Value, n), Known: make([]bool, n),
-	}
-	for x := range int32(n) {
-		if decoded.Known[x], err = ops.Decode(x, &decoded.In[x], &decoded.Out[x]); err != nil {
-			return nil, false, err
-		}
-		if decoded.Known[x] {
-			past.add(decoded.In[x], decoded.Out[x])
+	for x, in := range calls.In {
+		if calls.Known[x] {
+			past.add(int32(x), in, calls.Out[x])
 		}
 	}
-	if len(past.ids) == 0 {
-		s, err = spec.EraseOperations(o.About, o.View, decoded, Etcd(start))
-		return s, false, err
-	}
-	s, err = spec.EraseOperations(o.About, o.View, decoded, past.model())
-	return s, true, err
+	return past
 }
 
-// add takes any answered request, and keeps its new ranges that may be of a past revision. If the answer does not
-// say which branch a transaction took, its results are paired with both.
-func (p *pastRanges) add(in EtcdIn, out history.Value) {
+// warnOfRangesBeforeStart adds a warning to s, the subject of h, if some ranges could not be checked.
+func (p *pastRanges) warnOfRangesBeforeStart(s *spec.Subject, h *history.Raw) {
+	if len(p.beforeStart) == 0 {
+		return
+	}
+	s.Warnings = append(s.Warnings, remark.PastUnchecked.Warning(
+		"ranges at revisions before the start were not checked",
+		fmt.Sprintf("%s read a revision before the initial one, %d, such as %s. The history does not show what the "+
+			"store held then, so those results were not checked. Record the store from revision 1, or read only "+
+			"later revisions", phrase.Count(len(p.beforeStart), "range"), p.start,
+			decode.Where(h, int(s.View.Ops[p.beforeStart[0]])))))
+}
+
+// add takes any answered request, at position x, and keeps its new ranges that may be of a past revision. If the answer
+// does not say which branch a transaction took, its results are paired with both.
+func (p *pastRanges) add(x int32, in EtcdIn, out history.Value) {
 	branches := []List[EtcdOp]{in.Then, in.Else}
 	switch out.Get("succeeded") {
 	case history.True:
@@ -71,10 +77,13 @@ func (p *pastRanges) add(in EtcdIn, out history.Value) {
 	}
 	for _, branch := range branches {
 		for i, op := range in.opsOf(branch) {
+			r := pastRange{op, elementAt(in.resultsOf(out), i)}
+			if 0 < op.Revision && op.Revision < p.start && r.out != history.Absent {
+				p.beforeStart = append(p.beforeStart, x)
+			}
 			if op.Revision < max(p.start, 1) || out.Get("revision") == history.Int(op.Revision) {
 				continue
 			}
-			r := pastRange{op, elementAt(in.resultsOf(out), i)}
 			if _, known := p.ids[r]; !known && r.out != history.Absent {
 				p.ids[r] = history.Int(int64(len(p.ids)))
 				p.byRevision[op.Revision] = append(p.byRevision[op.Revision], r)
@@ -110,23 +119,28 @@ func (p *pastRanges) correctionsAfter(s etcdWithPast) Map {
 	return s.corrections
 }
 
-// cases is etcdCases, with what a range says of its past revision.
-func (p *pastRanges) cases(in EtcdIn, out *history.Value) []spec.Case {
-	cases := etcdCases(in, out)
-	if cases == nil || out == nil || in.F != "range" {
+// etcdCasesSince returns etcdCases, extended by what a range says of a past revision, for a store that starts at the
+// given one.
+func etcdCasesSince(start int64) func(in EtcdIn, out *history.Value) []spec.Case {
+	return func(in EtcdIn, out *history.Value) []spec.Case {
+		cases := etcdCases(in, out)
+		if cases == nil || out == nil || in.F != "range" {
+			return cases
+		}
+		for _, op := range in.opsOf(in.Then) { // there is one
+			if op.Revision >= max(start, 1) && out.Get("revision") != history.Int(op.Revision) {
+				earlier := readOnlyCase(revisionIs("=", op.Revision))
+				etcdListed(&earlier, op, *out)
+				cases[0].Earlier = &earlier
+			}
+		}
 		return cases
 	}
-	if op := in.opsOf(in.Then)[0]; p.ids[pastRange{op, *out}] != history.Absent {
-		earlier := readOnlyCase(revisionIs("=", op.Revision))
-		etcdListed(&earlier, op, *out)
-		cases[0].Earlier = &earlier
-	}
-	return cases
 }
 
-// model returns Etcd, extended to check the ranges.
+// model returns etcdOfPresent, extended to check the ranges.
 func (p *pastRanges) model() spec.Model[etcdWithPast, EtcdIn, history.Value] {
-	plain := Etcd(p.start)
+	plain := etcdOfPresent(p.start)
 	return spec.Model[etcdWithPast, EtcdIn, history.Value]{
 		Name: plain.Name, Family: plain.Family,
 		ReadOnly: plain.ReadOnly, Effect: plain.Effect, Refusable: plain.Refusable, Text: plain.Text,
@@ -151,7 +165,54 @@ func (p *pastRanges) model() spec.Model[etcdWithPast, EtcdIn, history.Value] {
 		},
 		Revisions: &spec.Revisions[etcdWithPast, EtcdIn, history.Value]{
 			Start: func(s etcdWithPast) (int64, []spec.Change) { return plain.Revisions.Start(s.EtcdState) },
-			Cases: p.cases,
+			Cases: etcdCasesSince(p.start),
 		},
 	}
+}
+
+// etcdSnapshot is the keys of a store at one revision.
+type etcdSnapshot struct {
+	keys    Tree[EtcdKey]
+	isKnown bool // false for a revision before the start
+}
+
+// etcdStepFunc is the step function of the model etcd.
+type etcdStepFunc = func(s EtcdState, in EtcdIn, out *history.Value) (EtcdState, bool)
+
+// keepingPast extends a step function so that it saves the keys of each revision in the state, and checks the ranges
+// at past revisions against them.
+func keepingPast(step etcdStepFunc) etcdStepFunc {
+	return func(s EtcdState, in EtcdIn, out *history.Value) (EtcdState, bool) {
+		next, ok := step(s, in, out)
+		if !ok || out != nil && !s.fitsPast(in, *out) {
+			return s, false
+		}
+		if next.Revision != s.Revision {
+			next.past = s.past.with(singlePlace(s.Revision), etcdSnapshot{keys: s.Keys, isKnown: true})
+		}
+		return next, true
+	}
+}
+
+// fitsPast reports whether the ranges of a request at past revisions returned what s.past has for them.
+func (s EtcdState) fitsPast(in EtcdIn, out history.Value) bool {
+	ops, _ := s.branch(in)
+	results := in.resultsOf(out)
+	for i, op := range ops {
+		result := elementAt(results, i)
+		isOfPast := 0 < op.Revision && op.Revision < s.Revision
+		showsKeys := cmp.Or(result.Get("kvs"), result.Get("count"), result.Get("more")) != history.Absent
+		if !isOfPast || !showsKeys {
+			continue
+		}
+		then := s.past.at(op.Revision)
+		if !then.isKnown {
+			panic(fmt.Sprintf("the model etcd cannot check a range at revision %d, which is before its start; "+
+				"leave kvs, count and more out of that answer", op.Revision))
+		}
+		if !fits(result, EtcdState{Keys: then.keys}.look(op, result)) {
+			return false
+		}
+	}
+	return true
 }

@@ -173,7 +173,12 @@ func (t *etcdTxn) one(op EtcdOp, recorded history.Value) (result []history.Membe
 	case op.Revision == t.before.Revision: // the range does not see the earlier writes of its own transaction
 		return t.before.look(op, recorded), true
 	}
-	return nil, op.Revision < t.before.Revision // etcd_past.go checks the result
+	// etcd_past.go checks the rest of the result, unless the revision is before the start.
+	kvs, _ := recorded.Get("kvs").Elems()
+	isFromLater := func(kv history.Value) bool {
+		return max(decode.Int64(kv.Get("mod_revision")), decode.Int64(kv.Get("create_revision"))) > op.Revision
+	}
+	return nil, op.Revision < t.before.Revision && !slices.ContainsFunc(kvs, isFromLater)
 }
 
 // put stores a key. recorded is the field prev_kv of the recorded result.

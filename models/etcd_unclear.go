@@ -6,9 +6,13 @@ package models
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
 	"pinyon/models/internal/decode"
 )
 
@@ -62,6 +66,21 @@ func hasExpiringLease(h *history.Raw, ops []decode.Decoder) bool {
 	return false
 }
 
+// mappingWithoutTTL returns the value of --map that drops the time to live from some grants, however they spell it.
+func mappingWithoutTTL(h *history.Raw, grants []int) string {
+	var assignments []string
+	for _, i := range grants {
+		in, _ := h.In(i).Members()
+		out, _ := h.Out(i).Members()
+		for _, m := range slices.Concat(in, out) {
+			if name := decode.BareName(m.Key); opname.Squeeze(name) == "ttl" {
+				assignments = algo.AppendNew(assignments, "field."+name+"=")
+			}
+		}
+	}
+	return phrase.ShellWord(strings.Join(assignments, ","))
+}
+
 // refuseExpiringLeases is the trait Unsuited. The model's leases do not expire. So if a put names a lease that has a
 // time to live, a violation may only show that etcd deleted the key when its time was up.
 func refuseExpiringLeases(h *history.Raw, ops []decode.Decoder) error {
@@ -89,8 +108,9 @@ func refuseExpiringLeases(h *history.Raw, ops []decode.Decoder) error {
 	for k, lease := range leases {
 		if lease != history.Absent && isUsed[lease] {
 			return h.Errorf(grants[k], "the history fails the model etcd, in which leases do not expire, but this "+
-				"lease has a ttl; record a pending lease-revoke for each lease that may have expired, and drop the "+
-				"ttl with --map field.ttl=")
+				"lease has a ttl. For each lease that may have expired, record a pending lease-revoke that is called "+
+				"one ttl after the call of its grant, or of its last keep-alive. Then drop the ttl with --map %s",
+				mappingWithoutTTL(h, grants))
 		}
 	}
 	return nil

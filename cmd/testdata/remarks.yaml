@@ -597,6 +597,15 @@ pair-untested:
   status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
+past-unchecked:
+  status: 3
+  check: h.jsonl --init 10
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"etcd"}
+      {"process":0,"f":"put","in":{"key":"k","value":"v"},"out":{"revision":11},"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"range","in":{"key":"k","revision":5},"out":{"count":1,"revision":11},"invoke":20,"return":25,"outcome":"ok"}
+
 pauses-missed:
   status: 3
   test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning

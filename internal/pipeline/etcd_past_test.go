@@ -65,7 +65,7 @@ func TestEtcdRangesAtPastRevisions(t *testing.T) {
 		}
 	}
 	const beforeStart = `range {"key":"k","revision":2} {"count":1,"revision":5}`
-	if got := checkEtcd(t, `,"initial":5`, beforeStart); got != "consistent" {
+	if got := checkEtcd(t, `,"initial":5`, beforeStart); got != "consistent+warning" {
 		t.Errorf("nothing is known of the time before the start, but got %s", got)
 	}
 }

@@ -101,6 +101,8 @@ var (
 		"A bank's total was taken from its reads, because no initial balances were given.")
 	ZeroRevisions = question("zero-revisions", Passes, AnyWindow,
 		"Revisions or versions of 0 in an etcd history were taken as not recorded.")
+	PastUnchecked = unchecked("past-unchecked", Passes, AnyWindow,
+		"An etcd history reads revisions before the initial one, of which it does not show the contents.")
 	MissesUnchecked = unchecked("misses-unchecked", Passes, AnyWindow,
 		"A cache's misses were ignored, because they may have come from a late replica.")
 	RefusalsUnchecked = unchecked("refusals-unchecked", Passes, AnyWindow,

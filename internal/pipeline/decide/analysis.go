@@ -40,6 +40,9 @@ func (c *Check) Analyse(a models.Analysis) error {
 	rep.Level = "none"
 	rep.Verdict = consistency.AnalysisVerdict(s)
 	rep.Verdict.Counts = result.Counts
+	if rep.Verdict.Kind == spec.Consistent {
+		c.Warn(s.Warnings...)
+	}
 	if o.Key != nil && len(result.Parts) == 1 {
 		rep.Verdict.OnlyKey = &result.Parts[0].Key
 	}

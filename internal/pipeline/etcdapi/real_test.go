@@ -2,7 +2,7 @@ package etcdapi_test
 
 // This file compares the model etcd with a real etcd. It sends random requests through etcd's JSON gateway, one at a
 // time, and records them. The history must be consistent, also if some answers are replaced by timeouts. It must be a
-// violation if one answer is changed, or if a request that etcd refused is recorded as a success.
+// violation if one answer is changed or lacks a field, or if a request that etcd refused is recorded as a success.
 
 import (
 	"bytes"
@@ -154,25 +154,23 @@ func number(v any) int64 {
 	return n
 }
 
-func kvFromEtcd(v any) object {
-	kv := object{}
-	for _, name := range []string{"key", "value"} {
-		encoded, _ := v.(object)[name].(string)
-		text, _ := base64.StdEncoding.DecodeString(encoded)
-		kv[name] = string(text)
+// decodeBytes replaces the base64 of all keys and values in a part of an answer by their text. Apart from that and its
+// header, an answer is recorded as etcd sent it, without the fields that are empty.
+func decodeBytes(part any) {
+	switch part := part.(type) {
+	case []any:
+		for _, element := range part {
+			decodeBytes(element)
+		}
+	case object:
+		for name, v := range part {
+			if name == "key" || name == "value" {
+				text, _ := base64.StdEncoding.DecodeString(v.(string))
+				part[name] = string(text)
+			}
+			decodeBytes(v)
+		}
 	}
-	for _, name := range []string{"version", "create_revision", "mod_revision", "lease"} {
-		kv[name] = number(v.(object)[name])
-	}
-	return kv
-}
-
-func kvsFromEtcd(v any) (kvs []object) {
-	list, _ := v.([]any)
-	for _, kv := range list {
-		kvs = append(kvs, kvFromEtcd(kv))
-	}
-	return kvs
 }
 
 // branchOf returns the steps that a transaction took.
@@ -181,33 +179,6 @@ func branchOf(in, out object) []object {
 		return in["then"].([]object)
 	}
 	return in["else"].([]object)
-}
-
-// fromEtcd translates an answer for a history, without its revision. It has every field, also those that are zero.
-func fromEtcd(f string, in, answer object) object {
-	switch f {
-	case "range":
-		more := answer["more"] == true
-		return object{"kvs": kvsFromEtcd(answer["kvs"]), "count": number(answer["count"]), "more": more}
-	case "put":
-		if answer["prev_kv"] == nil {
-			return object{"prev_kv": nil}
-		}
-		return object{"prev_kv": kvFromEtcd(answer["prev_kv"])}
-	case "delete":
-		return object{"deleted": number(answer["deleted"]), "prev_kvs": kvsFromEtcd(answer["prev_kvs"])}
-	case "lease-grant":
-		return object{"lease": number(answer["ID"])}
-	case "txn":
-		var results []object
-		for i, step := range branchOf(in, answer) {
-			for _, result := range answer["responses"].([]any)[i].(object) { // it has one field, which names its kind
-				results = append(results, fromEtcd(step["op"].(string), step, result.(object)))
-			}
-		}
-		return object{"succeeded": answer["succeeded"] == true, "results": results}
-	}
-	return object{}
 }
 
 // generator makes the requests of one history.
@@ -337,13 +308,14 @@ func record(t *testing.T, server gateway, g *generator) (exchanges []exchange) {
 		if answer == nil {
 			return exchange{f: f, in: in}
 		}
-		out := fromEtcd(f, in, answer)
-		g.revision = number(answer["header"].(object)["revision"])
-		out["revision"] = g.revision
+		decodeBytes(answer)
+		answer["revision"] = answer["header"].(object)["revision"]
+		delete(answer, "header")
+		g.revision = number(answer["revision"])
 		if f == "lease-grant" {
-			g.leases = append(g.leases, out["lease"].(int64))
+			g.leases = append(g.leases, number(answer["ID"]))
 		}
-		return exchange{f, in, out}
+		return exchange{f, in, answer}
 	}
 	send("put", object{"key": "a", "value": ""}) // so that the delete makes a revision that was not compacted
 	send("delete", object{"key": "\x00", "from_key": true})
@@ -355,31 +327,48 @@ func record(t *testing.T, server gateway, g *generator) (exchanges []exchange) {
 	return exchanges
 }
 
+// lackOf begins the kinds of wrong result that consist in leaving fields out.
+const lackOf = "lack of "
+
 // wrongResults calls yield with each kind of wrong result for a step that is no transaction. It changes out for each
 // call, and then restores it.
 func wrongResults(f string, in, out object, yield func(kind string)) {
-	plant := func(kind string, part object, name string, wrong any) {
-		right := part[name]
-		part[name] = wrong
+	try := func(kind string, part object, change func()) {
+		right := maps.Clone(part)
+		change()
 		yield(kind)
-		part[name] = right
+		clear(part)
+		maps.Copy(part, right)
 	}
-	kvs, _ := out["kvs"].([]object)
+	plant := func(kind string, part object, name string, wrong any) { try(kind, part, func() { part[name] = wrong }) }
+	// omit leaves out the first of the fields, if the part has it, and the others with it.
+	omit := func(part object, names ...string) {
+		if part[names[0]] != nil {
+			try(lackOf+names[0], part, func() {
+				maps.DeleteFunc(part, func(name string, _ any) bool { return slices.Contains(names, name) })
+			})
+		}
+	}
+	kvs, _ := out["kvs"].([]any)
 	switch f {
 	case "delete":
 		if in["end"] != nil || in["prefix"] != nil || in["from_key"] != nil {
-			plant("count of a delete of a range", out, "deleted", out["deleted"].(int64)+1)
+			plant("count of a delete of a range", out, "deleted", number(out["deleted"])+1)
 		}
-		if previous := out["prev_kvs"].([]object); len(previous) > 0 {
+		if previous, _ := out["prev_kvs"].([]any); len(previous) > 0 {
 			plant("prev_kvs", out, "prev_kvs", previous[1:])
 		}
+		omit(out, "deleted", "prev_kvs")
 	case "put":
 		if previous, _ := out["prev_kv"].(object); previous != nil {
 			plant("value of prev_kv", previous, "value", "wrong")
-			plant("lack of prev_kv", out, "prev_kv", nil)
+			plant("null for prev_kv", out, "prev_kv", nil)
+			omit(out, "prev_kv")
 		}
 	case "range":
 		plant("more", out, "more", out["more"] != true)
+		omit(out, "more")
+		omit(out, "count", "kvs", "more")
 		if len(kvs) == 0 {
 			return
 		}
@@ -388,8 +377,10 @@ func wrongResults(f string, in, out object, yield func(kind string)) {
 				plant("keys of a range with "+option, out, "kvs", kvs[1:])
 			}
 		}
-		if in["keys_only"] == nil {
-			plant("lease of a key", kvs[0], "lease", kvs[0]["lease"].(int64)^1)
+		if first := kvs[0].(object); in["keys_only"] == nil {
+			plant("lease of a key", first, "lease", number(first["lease"])^1)
+			omit(first, "lease")
+			omit(first, "value")
 		}
 		if len(kvs) > 1 && (in["sort_target"] == nil || in["sort_target"] == "KEY") {
 			plant("order of keys", out, "kvs", slices.Concat(kvs[1:], kvs[:1]))
@@ -407,28 +398,36 @@ func (e *exchange) wrongAnswers(yield func(kind string)) {
 	case e.out == nil:
 	case e.f == "txn":
 		for i, step := range branchOf(e.in, e.out) {
-			wrongResults(step["op"].(string), step, e.out["results"].([]object)[i], func(kind string) {
-				yield(kind + " in a txn")
-			})
+			for _, result := range e.out["responses"].([]any)[i].(object) { // it has one field, which names its kind
+				wrongResults(step["op"].(string), step, result.(object), func(kind string) { yield(kind + " in a txn") })
+			}
 		}
 		right := e.out
 		e.out = object{"succeeded": right["succeeded"] != true}
 		yield("outcome of a comparison")
+		if right["succeeded"] == true {
+			e.out = object{"revision": right["revision"]}
+			yield(lackOf + "succeeded")
+		}
 		e.out = right
 	default:
 		wrongResults(e.f, e.in, e.out, yield)
 	}
 }
 
-// isViolation checks a history of a store that starts at the given revision. It skips the explanation, which would take
-// most of the test's time.
-func isViolation(t *testing.T, text string, start int64) bool {
+func load(t *testing.T, text string) *history.Raw {
 	h, _, err := importers.Load("-", importers.Options{Stdin: strings.NewReader(text)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	model, _ := models.Lookup("etcd")
-	s, err := model.Bind(h, models.Options{Initial: history.Int(start)})
+	return h
+}
+
+// isViolation checks a history of a store that starts at the given revision. It skips the explanation, which would take
+// most of the test's time.
+func isViolation(t *testing.T, text, modelName string, start int64) bool {
+	model, _ := models.Lookup(modelName)
+	s, err := model.Bind(load(t, text), models.Options{Initial: history.Int(start)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -481,7 +480,11 @@ func TestModelAgreesWithRealEtcd(t *testing.T) {
 					planted[kind] = true
 					counts["violation: "+kind]++
 					text := historyOf(append(slices.Clone(lines[:i]), exchanges[i].line("")))
-					if !isViolation(t, text, g.start) {
+					model := "etcd"
+					if strings.HasPrefix(kind, lackOf) {
+						model = "etcd:json"
+					}
+					if !isViolation(t, text, model, g.start) {
 						t.Fatalf("seed %d: a wrong %s was missed, from revision %d\n%s", seed, kind, g.start, text)
 					}
 				}

@@ -106,7 +106,8 @@ func TestRequests(t *testing.T) {
 	} {
 		text := historyOf(strings.Split(start+c[0], "; "))
 		for _, engine := range []string{"", "search"} {
-			if verdict, report := check(t, text, pinyon.Options{Engine: engine}); !isExpected(verdict, c[1]) {
+			o := pinyon.Options{Model: "etcd:partial", Engine: engine} // the answers have only the fields of interest
+			if verdict, report := check(t, text, o); !isExpected(verdict, c[1]) {
 				t.Errorf("%s, engine %q: got %s, want %s\n%s", c[0], engine, verdict, c[1], report)
 			}
 		}
@@ -117,7 +118,7 @@ func TestMemberThatLagsMayAnswerADefragment(t *testing.T) {
 	for revision, want := range map[int]string{2: "consistent", 4: "violation"} {
 		text := historyOf([]string{
 			`put {"key":"a","value":"1"} {"revision":2}`, `put {"key":"a","value":"2"} {"revision":3}`,
-			fmt.Sprintf(`defragment {} {"revision":%d}`, revision), `range {"key":"a"} {"revision":3}`,
+			fmt.Sprintf(`defragment {} {"revision":%d}`, revision), `range {"key":"a"} {"count":1,"revision":3}`,
 		})
 		text = regexp.MustCompile(`"out":(\{"revision":\d\})`).ReplaceAllString(text, `$0,"hints":$1`)
 		for _, oracle := range []string{"none", "etcd"} {

@@ -65,6 +65,9 @@ type Finding struct {
 	Bad  bool   // it makes the history invalid; else it is only worth knowing
 	Ops  []int  // the operations involved, as positions in the history's Ops
 	Text string // in words
+	// Unchecked is set if a part of the history could not be checked, so that a pass is vacuous. It is a clause that
+	// says what, such as "the values of events were not compared".
+	Unchecked string
 }
 
 // Result is what an Analysis says of a history.
@@ -139,6 +142,13 @@ func (b *findings) report(bad bool, name string, ops []int, format string, args 
 	if bad {
 		b.part.Kind, b.part.Reason = spec.Violation, ""
 	}
+}
+
+// reportUnchecked adds a finding about something that the history does not let the analysis check. brief is as
+// Finding.Unchecked, and op is an example.
+func (b *findings) reportUnchecked(name, brief string, op int, format string, args ...any) {
+	b.report(false, name, []int{op}, format, args...)
+	b.found[len(b.found)-1].Unchecked = brief
 }
 
 // settle sets the verdict unless there is a violation: Unknown if the history cannot decide, or Vacuous if it tested

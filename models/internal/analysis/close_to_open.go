@@ -79,6 +79,8 @@ type sharedFile struct {
 	sessionOf map[int]*fileSession // by operation
 	// When the sessions that wrote became dirty, and ceased to be. Each list is sorted by itself.
 	dirtyFrom, dirtyTo []int64
+	// inDoubtFrom is when the first session that is in doubt became dirty, or history.Never.
+	inDoubtFrom int64
 }
 
 func closeToOpen() Analysis {
@@ -100,7 +102,7 @@ func judgeSharedFile(b *object[fileCall, fileResult]) {
 	f := &sharedFile{b: b, sessionOf: make(map[int]*fileSession, len(ops))}
 	f.findSessions(ops)
 	image := newFileImage()
-	var unchecked []int
+	var unchecked, inDoubt []int // reads of which nothing is promised, and those after a write that is in doubt
 	checked := 0
 	for _, i := range ops {
 		op := &b.Ops[i]
@@ -122,9 +124,17 @@ func judgeSharedFile(b *object[fileCall, fileResult]) {
 		case op.In.f != "read" || !b.known(i):
 		case f.isPromised(session, b.when.ReturnTime(i)) && f.judgeRead(image, i):
 			checked++
+		case b.when.ReturnTime(i) >= f.inDoubtFrom:
+			inDoubt = append(inDoubt, i)
 		default:
 			unchecked = append(unchecked, i)
 		}
+	}
+	if len(inDoubt) > 0 {
+		b.reportUnchecked("reads in doubt", "some reads followed a write that may never have arrived", inDoubt[0],
+			"Pinyon did not check %s, such as %s. An earlier write is pending, or its close or fsync did not succeed, "+
+				"so its data may arrive at any time. Continue with a new file after such an error",
+			phrase.Count(len(inDoubt), "read"), b.when.where(inDoubt[0]))
 	}
 	if len(unchecked) > 0 {
 		b.report(false, "unchecked reads", unchecked[:1],
@@ -200,6 +210,12 @@ func (f *sharedFile) findSessions(ops []int) {
 	f.dirtyFrom = algo.Map(writers, func(s *fileSession) int64 { return s.dirtyFrom })
 	f.dirtyTo = algo.Map(writers, (*fileSession).dirtyTo)
 	algo.Sort64(f.dirtyTo)
+	f.inDoubtFrom = history.Never
+	for _, s := range writers {
+		if s.inDoubt {
+			f.inDoubtFrom = min(f.inDoubtFrom, s.dirtyFrom)
+		}
+	}
 }
 
 // isPromised reports whether a read of the session s, which returned at the given time, must agree with the image.

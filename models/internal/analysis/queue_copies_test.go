@@ -39,7 +39,7 @@ func TestRepeatedElements(t *testing.T) {
 		{redelivers, firstCopyDone + "c drain - []", `violation; lost: "x", enqueued by op 3, was never dequeued after`},
 		{redelivers, firstCopyDone + "c dequeue - null", "violation; lost"},
 		{redelivers, firstCopyDone + "c dequeue - x; c nack x; c dequeue - null", "violation; lost"},
-		{redelivers, firstCopyDone + "c dequeue - x; c dequeue - null", "consistent$"},
+		{redelivers, firstCopyDone + "c dequeue - x; c dequeue - null", "consistent; still held"},
 		{redelivers, firstCopyDone + "c dequeue - x; c ack x; c drain - []", "consistent$"},
 		{redelivers, firstCopyDone + `c drain - ["x"]`, "consistent$"},
 		{redelivers, "p enqueue x; c dequeue - x; d dequeue - x; p enqueue x; c ack x; d ack x; c drain - []", "violation"},

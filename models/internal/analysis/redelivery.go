@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -173,6 +174,7 @@ func (q *redelivery) checkLost() {
 	}
 	keepAll := func(ops []int) []int { return ops }
 	var missedByDrain, missedByDequeue []missingElement
+	var held []history.Value // by a consumer, when a history without a drain ends
 	for _, v := range q.sent.values {
 		if e := q.stillQueued(v, all.notAfterDrain, holdsExpired); e.n > 0 {
 			e.end = all.firstAfter(atDrain.drains, e.ops...)
@@ -190,7 +192,16 @@ func (q *redelivery) checkLost() {
 			missedByDequeue = append(missedByDequeue, e)
 		} else if q.stillQueued(v, keepAll, holdsExpired).n > 0 {
 			q.settle(spec.Unknown, reasonMayBeQueued)
+		} else if q.consumersAck && q.stillQueued(v, keepAll, true).n > 0 {
+			held = append(held, v)
 		}
+	}
+	if len(held) > 0 {
+		delivery := q.received.by[held[0]][0]
+		q.reportUnchecked("still held", "some delivered elements may have been lost", delivery,
+			"%s got neither ack nor nack, such as %s in %s. Such an element may be lost, or only still held. To tell, "+
+				"end the test with a drain, after all redelivery timeouts have passed",
+			phrase.Count(len(held), "delivered element"), decode.Brief(held[0]), q.when.where(delivery))
 	}
 	if anyLost := q.reportLost(&atDrain, missedByDrain); !anyLost {
 		// Pending dequeues explain those, but each can explain only one element, so count both kinds together.

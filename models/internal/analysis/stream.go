@@ -18,6 +18,7 @@ package analysis
 
 import (
 	"cmp"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -126,7 +127,8 @@ func (s *streams) judge() *Result {
 	var ledgers []*ledger
 	s.reconcileAll()
 	s.checkCycles()
-	var unchecked []observation // the sends of acknowledged records that no consumer got far enough to receive
+	// unread has the sends of acknowledged records that no consumer got far enough to receive.
+	unread := map[*partition][]observation{}
 	for _, p := range s.partitions {
 		ledgers = append(ledgers, &p.ledger)
 		// slotOf has the slot of each write, by its index in p.writes.
@@ -138,7 +140,7 @@ func (s *streams) judge() *Result {
 		withoutOffset := p.boundUnreceived(slotOf)
 		runsOf := p.runsByGroup()
 		s.checkGroups(p, runsOf, withoutOffset)
-		unchecked = append(unchecked, s.checkUnseen(p, withoutOffset)...)
+		unread[p] = s.checkUnseen(p, withoutOffset)
 		// whether any query of a group's offset followed a commit
 		commitsTested := s.checkCommits(p, runsOf)
 		if !commitsTested && len(p.reads) == 0 {
@@ -148,17 +150,31 @@ func (s *streams) judge() *Result {
 			r.add(p.part, p.found)
 		}
 	}
-	if len(unchecked) > 0 && r.Kind == spec.Consistent {
-		example := unchecked[0].op
-		var f findings
-		f.report(false, "unseen", []int{example}, "nobody polled %d of the acknowledged records, such as that of %s; "+
-			"to check them, end the test by polling until nothing is returned", len(unchecked), s.where(example))
-		r.Findings = append(r.Findings, f.found...)
+	for _, p := range s.partitions {
+		if r.Kind != spec.Vacuous && p.part.Kind != spec.Violation {
+			r.Findings = append(r.Findings, p.findingsOfUnread(unread[p])...)
+		}
 	}
+	mentionRetention(r)
 	r.Counts.Keys = len(r.Parts)
 	// adds to a finding's operations those that they depend on, for its explanation
 	r.Support = s.support(ledgers)
 	return r
+}
+
+// mentionRetention adds a notice to r if a record is missing. A store that is set to drop old records gives the same
+// history as one that loses them.
+func mentionRetention(r *Result) {
+	isMissing := func(f Finding) bool {
+		return slices.Contains([]string{"lost record", "skipped record", "unseen record", "torn transaction"}, f.Name)
+	}
+	if at := slices.IndexFunc(r.Findings, isMissing); at >= 0 {
+		r.Findings = append(r.Findings, Finding{
+			Name: "retention", Key: r.Findings[at].Key, Ops: r.Findings[at].Ops,
+			Text: "a record also looks lost if the store dropped it on purpose, for its age or size, or by compaction. " +
+				"Pinyon assumes that the store keeps every record, so turn off retention and compaction for the test",
+		})
+	}
 }
 
 // checkRuns reports the runs that receive a record twice, go back, or leave out a record.

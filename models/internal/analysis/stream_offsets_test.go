@@ -20,7 +20,7 @@ func TestCommittedOffsets(t *testing.T) {
 		{"stream", "c subscribe g; c commit 5; d subscribe h; d committed - 5", "violation"},
 		{"stream", twoPolled + "c commit 3", "consistent; commit skips records: op 4 committed offset 3"},
 		{"stream", twoPolled + "c commit 2", "consistent; unseen"},
-		{"stream", twoPolled + "c seek 3; c commit 3", "consistent; unseen"},
+		{"stream", twoPolled + "c seek 3; c commit 3", "consistent; unseen: nobody polled 1 acknowledged record"},
 	})
 }
 

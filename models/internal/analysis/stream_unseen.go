@@ -19,6 +19,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // unreceived is a committed record that no consumer received.
@@ -235,6 +236,30 @@ func (s *streams) checkUnseen(p *partition, withoutOffset []*unreceived) (unchec
 		}
 	}
 	return unchecked
+}
+
+// findingsOfUnread describes the records that checkUnseen could not check. They may be lost, so they make a pass
+// vacuous. The exception is a record that a consumer skipped on purpose, by asking for a later offset.
+func (p *partition) findingsOfUnread(sends []observation) []Finding {
+	var skippedBelow int64
+	for _, run := range p.runs {
+		skippedBelow = max(skippedBelow, run.from)
+	}
+	expected := algo.Filter(sends, func(send observation) bool {
+		return send.offset == noOffset || send.offset >= skippedBelow
+	})
+	f := findings{part: p.part}
+	switch {
+	case len(expected) > 0:
+		f.reportUnchecked("unseen", "nobody received some acknowledged records", expected[0].op,
+			"nobody received %s of one partition, such as that of %s, which may be lost or only unread. To tell, end "+
+				"the test by polling each partition until a poll is empty, with a consumer that has not called subscribe",
+			phrase.Count(len(expected), "acknowledged record"), p.where(expected[0].op))
+	case len(sends) > 0:
+		f.report(false, "unseen", []int{sends[0].op}, "nobody polled %s, such as that of %s, because consumers asked "+
+			"for later offsets", phrase.Count(len(sends), "acknowledged record"), p.where(sends[0].op))
+	}
+	return f.found
 }
 
 // reportUnseen reports a record that a final run should have received. It reports nothing, and returns false, if the

@@ -105,6 +105,8 @@ type watcher struct {
 	// afterGaps are the indexes in events at which a response may be missing, because its result was not recorded.
 	afterGaps []int
 	listed    int // how many of the first events only list what existed when it began; see findListing
+	// emptyFetch is its last fetch of events if that returned none, or nil.
+	emptyFetch *int
 }
 
 // event is a change of a key, or a bookmark. Its op received it, and its offset is its revision.
@@ -169,6 +171,7 @@ func (w *watches) judge() *Result {
 			w.settle(spec.Consistent, "")
 		}
 	}
+	w.reportOverdue()
 	w.checkPastReads()
 	w.checkJepsenErrors()
 	// Support adds to a finding's operations those that they depend on, for its explanation.
@@ -293,6 +296,50 @@ func (w *watches) checkComplete(span recordedSpan, received map[eventID]int) boo
 		}
 	}
 	return true
+}
+
+// reportOverdue reports the first change for which a watcher was still waiting when the history ended: it found nothing
+// new after the write had returned, and no watcher of that key got as far. The event may be lost, or only late.
+func (w *watches) reportOverdue() {
+	var progressed []*watcher
+	for _, sub := range w.watchers {
+		if len(sub.events) > 0 {
+			progressed = append(progressed, sub)
+		}
+	}
+	reached := map[string]int64{} // by key, the greatest revision that a watcher of it got to; filled in on demand
+	isReached := func(change event) bool {
+		if _, ok := reached[change.key]; !ok {
+			reached[change.key] = 0
+			for _, sub := range progressed {
+				if sub.has(change.key) {
+					reached[change.key] = max(reached[change.key], sub.events[len(sub.events)-1].offset)
+				}
+			}
+		}
+		return change.offset <= reached[change.key]
+	}
+	for _, sub := range w.watchers {
+		if sub.emptyFetch == nil {
+			continue
+		}
+		from := sub.from
+		if len(sub.events) > 0 {
+			from = sub.events[len(sub.events)-1].offset + 1
+		}
+		all := w.changes(sub.keyRange).known
+		for _, change := range all[firstFrom(all, from):] {
+			// A watch that names no revision begins when it is opened.
+			isRequested := from != 0 || w.precedes(sub.op, change.op)
+			if isRequested && !isReached(change) && w.precedes(change.op, *sub.emptyFetch) {
+				w.reportUnchecked("overdue event", "no watch received the last changes", change.op,
+					"no watch received %s, known from %s, and %s found nothing new. The event may be lost, or only "+
+						"late. To tell, end the test by writing once more and waiting for that event",
+					w.show(change), w.where(change.op), w.where(*sub.emptyFetch))
+				return
+			}
+		}
+	}
 }
 
 // reportMissing reports that the span lacks a change that was due by the given revision. what describes the change, and

@@ -297,7 +297,11 @@ func (w *watches) next(i int) error {
 	case !w.returned(i): // it may have received any number of events
 		// afterGaps has the indexes in events before which some may be missing.
 		sub.afterGaps = append(sub.afterGaps, len(sub.events))
-	case !decode.IsBlank(out):
+		sub.emptyFetch = nil
+	case decode.IsBlank(out), out == "[]":
+		sub.emptyFetch = &i
+	default:
+		sub.emptyFetch = nil
 		w.setup[i] = sub.op
 		return w.response(i, sub, out)
 	}

@@ -75,8 +75,9 @@ func (w *watches) hideValues() {
 	if w.firstWithoutValue == nil {
 		return
 	}
-	w.report(false, "values not compared", []int{*w.firstWithoutValue}, "%s received an event without a field "+
-		"value, so only keys and revisions were checked", w.where(*w.firstWithoutValue))
+	w.reportUnchecked("values not compared", "the values of events were not compared", *w.firstWithoutValue,
+		"%s received an event without a field value, so only keys and revisions were checked. Give each event the "+
+			"part of its object that the write set, as the field value", w.where(*w.firstWithoutValue))
 	for _, l := range w.keys {
 		for _, list := range [][]observation{l.writes, l.reads} {
 			for k := range list {

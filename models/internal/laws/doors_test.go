@@ -113,7 +113,9 @@ func (x *trial) agree(h *simulated.History, level string) {
 	if want == nil {
 		return
 	}
-	file, err := pinyon.CheckFile(x.Context(), "-", pinyon.Options{Stdin: strings.NewReader(h.String()), Level: level, Workers: 1, MaxStates: 200_000})
+	file, err := pinyon.CheckFile(x.Context(), "-", pinyon.Options{
+		Stdin: strings.NewReader(h.String()), Level: level, Workers: 1, MaxStates: 200_000, Allow: endsAnywhere,
+	})
 	if err != nil || file.Kind != want.Kind {
 		x.fail(h, "level %q: CheckRaw: %v\nbut CheckFile: %v", level, want, file)
 	}

@@ -70,6 +70,10 @@ func (x *trial) often(what string, percent int) {
 	}
 }
 
+// endsAnywhere allows the warning that an analysis could not check the last calls. A simulated history stops at random,
+// and does not drain its stream or queue.
+var endsAnywhere = []string{"analysis-incomplete"}
+
 // checkText checks a native history, with limits that do not depend on the machine.
 func checkText(text string, o pinyon.Options) (*pinyon.Result, error) {
 	h, err := history.ParseNative(context.Background(), "h.jsonl", text)
@@ -77,6 +81,7 @@ func checkText(text string, o pinyon.Options) (*pinyon.Result, error) {
 		return nil, err
 	}
 	o.Workers, o.Budget, o.MaxStates, o.MaxMemory = 1, -1, 200_000, 4<<30
+	o.Allow = slices.Concat(o.Allow, endsAnywhere)
 	return pinyon.CheckRaw(context.Background(), h, o)
 }
 

@@ -535,3 +535,82 @@
   new: ''
   test: TestWriteOfTheInitialValueMayRepeatANumber
   package: internal/pipeline
+
+- rule: A pass of etcd must hold if the omitted fields are empty.
+  file: etcd_decode.go
+  old: 'if binding.openOmission != nil {'
+  new: 'if false {'
+  test: TestOmittedFieldsThatDecideTheVerdict
+  package: internal/pipeline/etcdapi
+
+- rule: A field that cannot be empty is restored if another answer has it.
+  file: etcd_omitted.go
+  old: 'cannotBeEmpty && !f.isRecorded[name]'
+  new: 'cannotBeEmpty'
+  test: TestOmittedFieldsThatDecideTheVerdict
+  package: internal/pipeline/etcdapi
+
+- rule: A field that cannot be empty, and that no answer has, was not recorded.
+  file: etcd_omitted.go
+  old: 'cannotBeEmpty && !f.isRecorded[name]'
+  new: 'false'
+  test: TestOmittedFieldsThatDoNotMatter
+  package: internal/pipeline/etcdapi
+
+- rule: Among several models, an omitted field makes a pass vacuous.
+  file: etcd_omitted.go
+  old: 'if isAmongModels {'
+  new: 'if false {'
+  test: TestOmittedFieldsWithoutASecondCheck
+  package: internal/pipeline/etcdapi
+
+- rule: A range before the start makes a pass vacuous.
+  file: etcd_past.go
+  old: 'if len(p.beforeStart) == 0 {'
+  new: 'if true {'
+  test: TestRangesBeforeTheStart
+  package: internal/pipeline/etcdapi
+
+- rule: A range returns no key from after its revision.
+  file: etcd_txn.go
+  old: '!slices.ContainsFunc(kvs, isFromLater)'
+  new: '!slices.ContainsFunc(kvs[:0], isFromLater)'
+  test: TestRangesBeforeTheStart
+  package: internal/pipeline/etcdapi
+
+- rule: In Go too, a range returns what its revision held.
+  file: etcd.go
+  old: 'm.Step = keepingPast(m.Step)'
+  new: ''
+  test: TestEtcdInGoChecksPastRevisions
+
+- rule: A read returns no bytes past the end of the file.
+  file: extent_size.go
+  old: 'case shown.least > possible.most:'
+  new: 'case false:'
+  test: TestObjectRules
+
+- rule: A read does not stop before the end of the file.
+  file: extent_size.go
+  old: 'case shown.most < possible.least:'
+  new: 'case false:'
+  test: TestObjectRules
+
+- rule: A crash may undo a change of the size.
+  file: extent_size.go
+  old: 'if read.operation.mayMiss(change.node, change.crash) {'
+  new: 'if false {'
+  test: TestObjectRules
+
+- rule: An fsync makes the size durable.
+  file: extent.go
+  old: 's.size = s.size.sync(in)'
+  new: ''
+  test: TestObjectRules
+
+- rule: What an analysis could not check makes a pass vacuous.
+  file: analysis_subject.go
+  old: 's.Warnings = warningsOfUnchecked(r.Findings)'
+  new: ''
+  test: TestAnalysisGivesNoPassForWhatItCannotCheck
+  package: internal/pipeline
