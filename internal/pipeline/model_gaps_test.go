@@ -86,9 +86,9 @@ func TestMissingRecordMentionsRetention(t *testing.T) {
 
 func TestWrongSizeIsExplained(t *testing.T) {
 	for calls, want := range map[string]string{
-		`0 truncate 1 -; 1 read [1,1] [0]`:                                 "data at offset 1, but the size of the file was 1",
-		`0 write [8,[0]] -; 1 read [0,4] ""`:                               "nothing at offset 0, but the size of the file was at least 9",
-		`0 truncate 0 -; 0 fallocate [0,1] -; 1 read [0,2] {"hex":"0000"}`: "the size of the file was between 0 and 1",
+		`0 truncate 1 -; 1 read [1,1] [0]`:                          "data at offset 1, but the size of the file was 1",
+		`0 write [8,[0]] -; 1 read [0,4] ""`:                        "nothing at offset 0, but the size of the file was at least 9",
+		`0 truncate 1 -; 0 fallocate [0,2] -; 1 read [0,3] [0,0,0]`: "the size of the file was between 1 and 2",
 	} {
 		if got, report := checkCalls(t, "extent", calls); got != pinyon.Violation || !strings.Contains(report, want) {
 			t.Errorf("%s: want %q, got\n%s", calls, want, report)

@@ -40,7 +40,7 @@ func TestWrongClocksAccuseNoCorrectStore(t *testing.T) {
 			h.Set(i, &op)
 		}
 		h.Header.ClockError = history.ClockError{ByNode: errorOf}
-		r, _ := pinyon.CheckRaw(x.Context(), h, pinyon.Options{Workers: 1, Budget: -1, MaxStates: 20_000})
+		r, _ := pinyon.CheckRaw(x.Context(), h, pinyon.Options{Workers: 1, Budget: -1, MaxStates: 20_000, Allow: endsAnywhere})
 		if r.Kind == pinyon.Violation {
 			x.fail(correct, "offsets %v: %v", offsetOf, r)
 		}

@@ -63,6 +63,7 @@ func (x *trial) outcomeOf(r recording) outcome {
 	o.MaxStates = 200_000
 	o.MaxMemory = 4 << 30
 	o.NoAdvice = true
+	o.Allow = slices.Concat(o.Allow, endsAnywhere)
 	result, err := pinyon.CheckFile(x.Context(), "-", o)
 	if err != nil {
 		return outcome{err: err}
