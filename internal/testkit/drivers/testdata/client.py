@@ -16,12 +16,13 @@ def use_psycopg(port: int) -> None:
     with db.cursor().copy("COPY extras FROM STDIN") as copy:
         copy.write_row([SECRET])
     assert len(db.execute("SELECT repeat('x', %s)", [LARGE_SIZE]).fetchone()[0]) == LARGE_SIZE
-    threading.Timer(0.3, db.cancel).start()
+    canceler = threading.Timer(0.3, db.cancel)
+    canceler.start()
     try:
         db.execute("SELECT pg_sleep(30)")
         sys.exit("the cancel had no effect")
     except driver.errors.QueryCanceled:
-        pass
+        canceler.join()  # Until the server has finished with the request, it may cancel the next statement too.
 
     with db.pipeline():
         db.execute("SELECT stock FROM items WHERE name <> %s", [SECRET], prepare=True)
