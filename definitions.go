@@ -25,10 +25,13 @@ import (
 //		Apply: func(sum, n int) (next, result int, possible bool) { return sum + n, sum + n, true },
 //	}
 //
+// Without Init, the state starts as the zero S, with empty maps.
+//
 // Unless States is set, the slices and maps in a state are compared by content
-// and each step gets its own copy of them, which it may modify. It must not
-// modify its input, or anything behind a pointer. Unless Equal is set, results
-// are compared by content, through pointers, and nil equals empty.
+// and capacity, and each step gets its own copy of each, which it may modify. It must not
+// modify its input. If it modifies anything behind a pointer in its state, even by an append,
+// the check ends with an error. Unless Equal is set, results are compared by content,
+// through pointers; nil equals empty, and NaN equals NaN.
 //
 // For a service with many keys, of which one call may touch several, use [ApplyOnDemand].
 type Model[S, In, Out any] = spec.Model[S, In, Out]

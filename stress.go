@@ -130,7 +130,7 @@ func Sequential[Object, In, Out any](fresh func() Object, call func(Object, In) 
 		Apply: func(calls []In, in In) (next []In, out Out, possible bool) {
 			replay(calls, func(object Object) {
 				result, err := call(object, govalue.Clone(in))
-				out = govalue.Clone(result)
+				out = govalue.CloneClipped(result)
 				possible = err == nil
 			})
 			// Limiting the capacity makes append copy the list, which other states share.

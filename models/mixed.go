@@ -451,11 +451,23 @@ func (m *mixture) byModel(v *history.View) []spec.Group {
 	return slices.DeleteFunc(groups, func(g spec.Group) bool { return g.Ops == nil })
 }
 
+// checkStates is Subject.CheckStates for all groups.
+func (m *mixture) checkStates() error {
+	for _, s := range m.groups {
+		if s != nil && s.CheckStates != nil {
+			if err := s.CheckStates(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // subject returns the Subject of the whole history. Its functions pass each question on to the group concerned, and its
 // counts and notes are those of all groups together.
 func (m *mixture) subject(name string) *spec.Subject {
 	all := &spec.Subject{
-		Model: name, View: m.view, Machine: m.machine, Guess: m.guess, Guesses: m.guesses,
+		Model: name, View: m.view, Machine: m.machine, Guess: m.guess, Guesses: m.guesses, CheckStates: m.checkStates,
 		// ModelOf and TraitsOf give the model's name and traits for a part of the history.
 		ModelOf: func(v *history.View) string {
 			if s, own := m.soleGroup(v); s != nil {

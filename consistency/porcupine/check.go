@@ -12,6 +12,7 @@ package porcupine
 // The call-order search is the engine's version of Porcupine's algorithm: a depth-first search that tries operations
 // in the order of their calls. Its state passes from stage to stage inside a context.Context. A model with an Order
 // skips these stages; see order.go. So does a partition with timeouts that expire; see expiry.go.
+// The stages are repeated if a step has modified its state; see protection.go.
 
 import (
 	"cmp"
@@ -136,21 +137,51 @@ func validateModel(m Model) {
 // decide sets p.result and, for a verbose check, p.longest. An error means that the model failed.
 func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) {
 	defer p.recoverModelPanic(&err)
+	initial := m.watchInitialState()
+	var try *firstTry
+	if m.Order == nil && !m.limits(*p) {
+		try = p.firstTry(b, m, initial.forSearch)
+		if !p.firstTryStands(b.Context(), m, &try.trail, initial) {
+			try.recycle()
+			try = nil
+		} else if p.isDecidedByFirstTry(m, verbose) {
+			try.recycle()
+			return nil
+		}
+	}
+	return p.decideWithProtection(b, m, initial, try, verbose)
+}
+
+// isDecidedByFirstTry reports whether p.result, which the first try has set, is all that the check needs.
+func (p *partition) isDecidedByFirstTry(m *Model, verbose bool) bool {
+	isFinalPass := p.result.Kind == spec.Consistent && question.AllowsPlainSearch()
+	return isFinalPass || p.result.Kind == spec.Violation && !m.explainsByFastPath(verbose)
+}
+
+// explainsByFastPath reports whether to ask the engine about a violation that is known already. A fast path finds the few
+// operations that show it.
+func (m *Model) explainsByFastPath(verbose bool) bool { return verbose && m.Like != "" }
+
+// decideInStages is decide for a model whose states are protected. It continues the first try, or begins one if try is
+// nil.
+func (p *partition) decideInStages(b budget.Budget, m *Model, try *firstTry, verbose bool) (err error) {
+	defer p.recoverModelPanic(&err)
 	if m.Order != nil {
 		return p.decideWithOrder(b.Context(), m, verbose)
 	}
 	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
 		return p.decideWithoutFirstTry(b.Context(), m, verbose, anyOperation)
 	}
-	try := p.firstTry(b, m)
-	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
-	explain := verbose && m.Like != ""
-	firstResult := p.result
-	isFinalPass := firstResult.Kind == spec.Consistent && question.AllowsPlainSearch()
-	if isFinalPass || firstResult.Kind == spec.Violation && !explain {
+	if try == nil {
+		try = p.firstTry(b, m, m.Init())
+	}
+	if p.isDecidedByFirstTry(m, verbose) {
 		try.recycle()
 		return nil
 	}
+	try.trail.model = m // the search goes on with protected states
+	explain := m.explainsByFastPath(verbose)
+	firstResult := p.result
 	withSearch := try.search.HandOver(b.Context())
 	ctx := withSearch
 	// A search that has ended cannot be continued. Nor can one whose steps differ from the engine's; see optionalStep.
@@ -289,7 +320,7 @@ func (p *partition) decideInCallOrder(b budget.Budget, m *Model, engineErr error
 		return engineErr
 	}
 	// The panic may have interrupted the first try in the middle of a step, so the search starts again.
-	result := resumeFirstTry(p.firstTry(b, m).search.HandOver(b.Context()), 0, 0)
+	result := resumeFirstTry(p.firstTry(b, m, m.Init()).search.HandOver(b.Context()), 0, 0)
 	if result.Kind == spec.Unknown {
 		return engineErr
 	}

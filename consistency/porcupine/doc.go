@@ -24,6 +24,10 @@
 //   - The model may be called in states that no legal order reaches. It may panic there, which
 //     only ends that attempt, but it must not exit or hang. A panic that Porcupine's own search
 //     would meet is passed on, with the operation that caused it.
+//   - A Step that modifies its state, as append can, gives a wrong verdict in Porcupine. Here the check
+//     starts again, with a deep copy of the state for each step. It panics if it finds that copies do not
+//     help, as when Init returns the same pointer each time. To notice such a Step, a model whose
+//     states have slices, maps or pointers is called again for the order or the violation that was found.
 //   - Porcupine's own search goes first, and then takes turns with Pinyon's. Where only a full
 //     search shows a violation, that can take two to four times as long as with Porcupine.
 //   - An operation that returns after all calls is assumed to have timed out, which speeds up the

@@ -26,9 +26,9 @@ var spareFirstTries = sync.Pool{New: func() any { return new(firstTry) }}
 
 // firstTry runs the call-order search for as long as it makes quick progress, and sets p.result, which is Unknown if it
 // gave up. Most partitions are so easy that this takes less time than translating them for the engine.
-func (p *partition) firstTry(b budget.Budget, m *Model) *firstTry {
+func (p *partition) firstTry(b budget.Budget, m *Model, initial any) *firstTry {
 	try := spareFirstTries.Get().(*firstTry)
-	try.trail.start(b.Context(), m, p.ops)
+	try.trail.start(b.Context(), m, initial, p.ops)
 	n := len(p.ops)
 	old := &try.search.Calls
 	if cap(old.Ops) < n {
@@ -66,43 +66,55 @@ type trail struct {
 	ops        []Operation
 	live, kept []any // the states by depth, and those that Keep has stored
 	mostLive   int   // the greatest length that live has had
-	// lastType is that of the latest state, and mayHaveSlices is about that type.
-	lastType      reflect.Type
-	mayHaveSlices bool
+
+	// These say whether a step could have damaged a state that the search still needed; see protection.go.
+	parts        govalue.Parts // of all states so far
+	lastType     reflect.Type  // of the latest state, or member of a set, that parts covers
+	stepsSets    bool
+	stepped      int32 // a step has been taken from each depth below this
+	hasRetreated bool  // some state has been used for a second step
 }
 
-func (t *trail) start(ctx context.Context, m *Model, ops []Operation) {
+func (t *trail) start(ctx context.Context, m *Model, initial any, ops []Operation) {
 	t.ctx = ctx
 	t.model = m
 	t.ops = ops
-	t.live = append(slices.Grow(t.live, len(ops)+1), t.clip(m.Init()))
+	t.stepsSets = m.stepsSets()
+	t.live = append(slices.Grow(t.live, len(ops)+1), initial)
 	t.mostLive = 1
+	t.noteParts(initial)
 }
 
 func (t *trail) Step(depth, op int32) (isLegal, isUnchanged bool) {
 	defer spec.BlamePanicOn(op)
+	t.hasRetreated = t.hasRetreated || depth < t.stepped
+	t.stepped = depth + 1
 	isLegal, next := t.model.step(t.ctx, t.live[depth], t.ops[op].Input, t.ops[op].Output)
 	if isLegal {
-		t.live = append(t.live[:depth+1], t.clip(next))
+		t.live = append(t.live[:depth+1], next)
 		t.mostLive = max(t.mostLive, len(t.live))
+		t.noteParts(next)
 	}
 	return isLegal, false
 }
 
-// clip removes the spare capacity from the slices of a state. Many models append to one, which could otherwise overwrite
-// another stored state.
-func (t *trail) clip(state any) any {
-	if typ := reflect.TypeOf(state); typ != t.lastType {
+// noteParts adds the parts of a state to t.parts. For a set of states, it takes those of the members.
+func (t *trail) noteParts(state any) {
+	if !t.stepsSets {
+		t.noteType(reflect.TypeOf(state))
+		return
+	}
+	members, _ := state.([]any)
+	for _, member := range members {
+		t.noteType(reflect.TypeOf(member))
+	}
+}
+
+func (t *trail) noteType(typ reflect.Type) {
+	if typ != t.lastType {
 		t.lastType = typ
-		t.mayHaveSlices = typ != nil && govalue.HasCollections(typ)
+		t.parts |= govalue.PartsOfType(typ)
 	}
-	if !t.mayHaveSlices {
-		return state
-	}
-	if v := reflect.ValueOf(state); v.Kind() == reflect.Slice && v.Len() < v.Cap() { // the usual case, made quick
-		return v.Slice3(0, v.Len(), v.Len()).Interface()
-	}
-	return govalue.Clip(state)
 }
 
 func (t *trail) Keep(depth int32) int32 {

@@ -40,6 +40,7 @@ type LinearizationInfo struct {
 
 // newInfo collects the results that a verbose check has left in parts.
 func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInfo {
+	m.protection = protectionForReports(parts)
 	li := LinearizationInfo{model: m, parts: parts, timeout: max(0, timeout), orders: make([][][]int, len(parts))}
 	v := &li.verdict
 	opsSoFar := 0

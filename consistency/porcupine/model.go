@@ -69,21 +69,27 @@ type Model struct {
 	Like  string
 	Items func(input, output any) (added, returned any)
 
+	protection *protection // of the states, or nil; a check sets it in its own copy of the model
+
 	_ struct{} // forces keyed literals, so that fields can be added
 }
 
 // step calls StepContext or Step. If ctx is done, the model may have given up early and its result means
 // nothing. step then panics with spec.ErrInterrupted, which the engine recovers to end the search.
 func (m *Model) step(ctx context.Context, state, in, out any) (ok bool, next any) {
-	if m.StepContext != nil {
-		ok, next = m.StepContext(ctx, state, in, out)
-	} else {
-		ok, next = m.Step(state, in, out)
-	}
+	ok, next = m.protectedStep(ctx, state, in, out)
 	if ctx.Err() != nil {
 		panic(spec.ErrInterrupted)
 	}
 	return ok, next
+}
+
+// userStep calls StepContext or Step, and does nothing else.
+func (m *Model) userStep(ctx context.Context, state, in, out any) (ok bool, next any) {
+	if m.StepContext != nil {
+		return m.StepContext(ctx, state, in, out)
+	}
+	return m.Step(state, in, out)
 }
 
 // falseIfPanics returns f(), or false if f panics. It is for calling the model in ways that Porcupine

@@ -86,8 +86,7 @@ func (p *powerSet) has(set []any, s any) bool {
 func (p *powerSet) union(set, more []any) []any {
 	for _, s := range more {
 		if !p.has(set, s) {
-			// Clip removes spare capacity from slices, so that a step that appends cannot overwrite s.
-			set = append(set, govalue.Clip(s))
+			set = append(set, s)
 		}
 	}
 	return set
@@ -105,12 +104,7 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 		if ctx.Err() != nil {
 			break
 		}
-		var results []any
-		if p.StepContext != nil {
-			results = p.StepContext(ctx, s, in, out)
-		} else {
-			results = p.Step(s, in, out)
-		}
+		results := p.stepMember(ctx, s, in, out)
 		if isOptional && len(results) > 1 {
 			results = p.changesAmong(results, s)
 		}
@@ -122,6 +116,20 @@ func (p *powerSet) step(ctx context.Context, set, in, out any) (bool, any) {
 	return next != nil, next
 }
 
+// stepMember returns the states that an operation may lead to from the member s of a set.
+func (p *powerSet) stepMember(ctx context.Context, s, in, out any) []any {
+	step := func(s any) []any {
+		if p.StepContext != nil {
+			return p.StepContext(ctx, s, in, out)
+		}
+		return p.Step(s, in, out)
+	}
+	if govalue.HasSpareCapacity(s) { // an append could overwrite another member, or another result
+		return govalue.Branches(s, step)
+	}
+	return step(s)
+}
+
 // optionalStep is the context of a step that the engine may also leave out, because its operation is pending.
 //
 // Models often say that a write which timed out leads to the old state or the new. But to leave it out gives the old
@@ -130,7 +138,7 @@ type optionalStep struct{ context.Context }
 
 // stepsSets reports whether m has the step that ToModel gave it.
 func (m *Model) stepsSets() bool {
-	return reflect.ValueOf(m.StepContext).Pointer() == reflect.ValueOf(new(powerSet).step).Pointer()
+	return m.StepContext != nil && reflect.ValueOf(m.StepContext).Pointer() == reflect.ValueOf(new(powerSet).step).Pointer()
 }
 
 // changesAmong returns the results of a step that differ from s, or all of them if none does.

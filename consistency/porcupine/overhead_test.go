@@ -57,7 +57,7 @@ func TestTurnsAddLittleToASteadyRetreat(t *testing.T) {
 		return bank.Step(state, input, output)
 	}}
 	p := &partition{ops: ops}
-	if p.firstTry(budget.Budget{}, &m); p.result.Kind != spec.Unknown {
+	if p.firstTry(budget.Budget{}, &m, m.Init()); p.result.Kind != spec.Unknown {
 		t.Fatal("the history is too easy for this test")
 	}
 	steps = 0

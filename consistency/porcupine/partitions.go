@@ -27,6 +27,9 @@ type partition struct {
 	// isOrdered says that Model.Order puts some operation before another.
 	isOrdered bool
 
+	// needsCopies says that a step has modified its state, so that the partition was decided on copies of the states.
+	needsCopies bool
+
 	result spec.Part
 	// remarks are those of the engine's verdict. They are kept only if the model asks more than Porcupine's can.
 	remarks spec.Remarks

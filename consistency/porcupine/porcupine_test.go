@@ -79,9 +79,11 @@ func TestAppendingModel(t *testing.T) {
 	if !CheckOperations(list, ops) || !CheckOperations(bare, ops) {
 		t.Error("a linearizable history was rejected")
 	}
-	table := &stateTable{model: &list, lastInBucket: map[uint64]int32{}}
-	if kept := table.State(table.Number(state{value: list.Init()})).value.([]int); cap(kept) > 0 {
-		t.Error("two appends to one state would share memory")
+	// The initial state has room for all three, so that every append writes to one array.
+	roomy := list
+	roomy.Init = func() any { return make([]int, 0, 3) }
+	if !CheckOperations(roomy, ops) {
+		t.Error("two appends to one state have shared memory")
 	}
 }
 

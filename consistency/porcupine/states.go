@@ -12,11 +12,14 @@ package porcupine
 //
 // The engine must also recognize a state that other operations led to: it finds the reads by seeing which steps leave
 // the state as it was, and it drops guesses about timeouts that lead to the same state. So its tables also look a state
-// up by a hash of its content. That cannot replace the path hash, because Equal may ignore some content.
+// up by its content. That cannot replace the path hash, because Equal may ignore some content. Nor can Equal and Hash
+// replace the content: they may ignore what the operations so far determine, such as their number.
 //
 // Unequal states never share a number. Equal states sometimes get different ones, which costs only time.
 
 import (
+	"bytes"
+	"hash/maphash"
 	"reflect"
 	"slices"
 
@@ -45,16 +48,18 @@ func (s state) after(op *engineInput, next any) state {
 // the zero value means "none".
 type stateTable struct {
 	model *Model
-	// cannotHash says that a state was cyclic or too large for contentHash. That is slow to find out, and is likely to
+	// cannotHash says that a state was cyclic or too large for a key. That is slow to find out, and is likely to
 	// be true of later states too.
 	cannotHash bool
 
 	states           []state          // by number
 	byValue          map[any]int32    // from a state's value to its number
-	byContent        map[uint64]int32 // by contentHash: the newest state with that hash; see findByContent
+	byContent        map[uint64]int32 // by the hash of a key: the newest state with that hash; see findByContent
 	lastInBucket     map[uint64]int32 // by hash: the newest state with that hash, plus one
 	previousInBucket []int32          // by number: the next older state with the same hash, plus one
 	initialPlusOne   int32            // the number of the initial state, plus one
+
+	key, otherKey []byte // buffers for findByContent
 }
 
 // State returns the state with number n.
@@ -74,7 +79,7 @@ func (t *stateTable) Number(s state) int32 {
 			return true
 		})
 		if !added {
-			t.states = append(t.states, state{value: govalue.Clip(s.value)})
+			t.states = append(t.states, state{value: s.value})
 			t.previousInBucket = append(t.previousInBucket, 0)
 			t.initialPlusOne = int32(len(t.states))
 		}
@@ -102,7 +107,7 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 
 	hash := s.pathHash
 	if t.model.Hash != nil {
-		hash = t.model.Hash(s.value)
+		hash += t.model.Hash(s.value)
 	}
 	n, bucketSize := t.findInBucket(hash, s, equal)
 	if n < 0 && bucketSize >= maxBucketSize && t.model.Hash == nil {
@@ -111,15 +116,12 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 		hash += content
 		n, _ = t.findInBucket(hash, s, equal)
 	}
-	if n < 0 && t.model.Hash == nil {
+	if n < 0 {
 		n = t.findByContent(s, equal)
 	}
 	if n >= 0 {
 		return n
 	}
-	// Many models append to a slice in their state. That works in Porcupine's depth-first search, but
-	// here it could overwrite another stored state. Clip removes the spare capacity, so append copies.
-	s.value = govalue.Clip(s.value)
 	if len(t.states) == cap(t.states) {
 		// Doubling copies much less than append, which grows a long slice by a quarter.
 		t.states = slices.Grow(t.states, len(t.states))
@@ -130,19 +132,25 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 	return newNumber
 }
 
-// findByContent returns the number of a state that equals s, whichever operations led to it. If it finds none, it
-// returns -1, and expects s to get the next number.
+// findByContent returns the number of a state that equals s and has the same content, whichever operations led to it. If
+// it finds none, it returns -1, and expects s to get the next number.
 func (t *stateTable) findByContent(s state, equal func(a, b any) bool) int32 {
 	if t.cannotHash {
 		return -1
 	}
-	hash, isHashed := contentHash(s.value)
-	if !isHashed {
+	var hasKey bool
+	t.key, hasKey = govalue.AppendDeepKey(t.key[:0], s.value)
+	if !hasKey {
 		t.cannotHash = true
-		return -1 // Equal alone may rely on the same operations having led to both states
+		return -1
 	}
-	if n, ok := t.byContent[hash]; ok && equalStates(s, t.states[n], equal) {
-		return n
+	hash := maphash.Bytes(keySeed, t.key)
+	if n, ok := t.byContent[hash]; ok {
+		t.otherKey, _ = govalue.AppendDeepKey(t.otherKey[:0], t.states[n].value)
+		// The keys lack the addresses of pointers, which equal may compare.
+		if bytes.Equal(t.key, t.otherKey) && equalStates(s, t.states[n], equal) {
+			return n
+		}
 	}
 	if t.byContent == nil {
 		t.byContent = map[uint64]int32{}
@@ -151,17 +159,20 @@ func (t *stateTable) findByContent(s state, equal func(a, b any) bool) int32 {
 	return -1
 }
 
+var keySeed = maphash.MakeSeed()
+
 // maxBucketSize is the number of states with one path hash beyond which further states are also hashed
 // by their content. Every order of a few appends to a list gives a different state with the same path
 // hash, and comparing them all would take quadratic time. Content is only a second resort, because Equal
 // may ignore some of it, and equal states then get different numbers.
 const maxBucketSize = 16
 
-// findInBucket looks for s among the states with this hash. It returns the number of the equal state,
+// findInBucket looks for s among the states with this hash, to which the same operations have led. It returns the number of the equal state,
 // or else -1 and the size of the bucket.
 func (t *stateTable) findInBucket(hash uint64, s state, equal func(a, b any) bool) (n int32, compared int) {
 	n = t.lastInBucket[hash] - 1
-	for n >= 0 && !equalStates(s, t.states[n], equal) {
+	isSame := func(other state) bool { return other.pathHash == s.pathHash && equal(s.value, other.value) }
+	for n >= 0 && !isSame(t.states[n]) {
 		compared++
 		n = t.previousInBucket[n] - 1
 	}

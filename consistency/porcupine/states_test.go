@@ -31,3 +31,21 @@ func TestEqualAloneMergesNoStatesOfDifferentOperations(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyEqualContentMergesStatesOfDifferentOperations(t *testing.T) {
+	one, anotherOne := new(1), new(1)
+	model := &Model{
+		Equal: func(a, b any) bool { return a != any(anotherOne) && b != any(anotherOne) },
+		Hash:  func(any) uint64 { return 0 },
+	}
+	table := &stateTable{model: model, lastInBucket: map[uint64]int32{}}
+	different := []any{0, int64(0), false, []int(nil), []int{}, make([]int, 0, 1), one, anotherOne}
+	for i, value := range different {
+		if n := table.Number(state{value: value, pathHash: uint64(i + 1)}); n != int32(i) {
+			t.Errorf("state %d has the number %d", i, n)
+		}
+	}
+	if n := table.Number(state{value: false, pathHash: 100}); n != 2 {
+		t.Errorf("a known state has the number %d", n)
+	}
+}

@@ -42,12 +42,12 @@ func newSubject(m Model, h *engineHistory) (*spec.Subject, error) {
 			if out == nil && stepsSets {
 				ctx = optionalStep{ctx}
 			}
-			ok, next := m.StepContext(ctx, s.value, op.in, op.out)
+			ok, next := m.protectedStep(ctx, s.value, op.in, op.out)
 			return s.after(op, next), ok
 		}
 	} else {
 		model.Step = func(s state, op *engineInput, _ *struct{}) (state, bool) {
-			ok, next := m.Step(s.value, op.in, op.out)
+			ok, next := m.protectedStep(context.Background(), s.value, op.in, op.out)
 			return s.after(op, next), ok
 		}
 	}

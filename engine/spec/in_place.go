@@ -10,6 +10,7 @@ package spec
 import (
 	"hash/maphash"
 	"reflect"
+	"slices"
 	"unsafe"
 
 	"pinyon/internal/govalue"
@@ -21,6 +22,12 @@ func WithOwnCopies[S, In, Out any](m, direct Model[S, In, Out]) Model[S, In, Out
 	if govalue.IsShallow(reflect.TypeFor[S]()) {
 		m.direct = &directSteps[S, In, Out]{model: &direct, of: stepsOf(&m)}
 	}
+	return m
+}
+
+// WithStateCheck returns m, whose subjects have check as their CheckStates.
+func WithStateCheck[S, In, Out any](m Model[S, In, Out], check func() error) Model[S, In, Out] {
+	m.checkStates = check
 	return m
 }
 
@@ -53,6 +60,11 @@ func (t *machine) newInPlaceSteps() *inPlaceSteps {
 // copyState gives the cursor a state that shares no memory with any other value.
 func (s *inPlaceSteps) copyState() { govalue.Unshare(s.state) }
 
+// hasSpareCapacity reports whether an append to a slice of the cursor's state would write to the array that it has now.
+func (s *inPlaceSteps) hasSpareCapacity() bool {
+	return slices.ContainsFunc(s.collections, func(c reflect.Value) bool { return c.Kind() == reflect.Slice && c.Len() < c.Cap() })
+}
+
 // hashOfState returns a hash of the content of the cursor's state.
 func (s *inPlaceSteps) hashOfState() uint64 {
 	s.key = govalue.AppendKeyOf(s.key[:0], s.state)
@@ -77,9 +89,6 @@ func (s *inPlaceSteps) advance(op int32) (isLegal, isReplaced bool) {
 		if collection.UnsafePointer() != s.addresses[i] {
 			s.copyState()
 			return true, true
-		}
-		if collection.Kind() == reflect.Slice { // as in a copy, or the next append could overwrite what its step still reads
-			collection.SetCap(collection.Len())
 		}
 	}
 	return true, false

@@ -4,7 +4,6 @@ package spec
 // Machine.
 
 import (
-	"bytes"
 	"fmt"
 	"iter"
 	"maps"
@@ -25,11 +24,11 @@ type Keys[V any] struct {
 	lent   *[]lentValue[V] // nil unless V may have pointers
 }
 
-// lentValue is a value that a step has seen, and its govalue.Content at that time.
+// lentValue is a value that a step has seen, and its fingerprint at that time.
 type lentValue[V any] struct {
-	key     string
-	value   V
-	content []byte
+	key         string
+	value       V
+	fingerprint uint64
 }
 
 // newKeys returns the Keys for one step, which must end with checkLentValues.
@@ -45,7 +44,7 @@ func newKeys[V any](access *ondemand.Access, parts govalue.Parts) Keys[V] {
 func (k Keys[V]) lend(key string, stored any) V {
 	value := stored.(storedValue[V]).value
 	if k.lent != nil {
-		*k.lent = append(*k.lent, lentValue[V]{key, value, govalue.Content(value)})
+		*k.lent = append(*k.lent, lentValue[V]{key, value, govalue.FingerprintToCapacity(value)})
 	}
 	return k.copyOf(value)
 }
@@ -57,7 +56,7 @@ func (k Keys[V]) checkLentValues() {
 		return
 	}
 	for _, lent := range *k.lent {
-		if !bytes.Equal(lent.content, govalue.Content(lent.value)) {
+		if govalue.FingerprintToCapacity(lent.value) != lent.fingerprint {
 			panic(Misuse(fmt.Sprintf("the step modified the value of the key %q through a pointer; "+
 				"use values without pointers, or Set a modified copy", lent.key)))
 		}
@@ -236,7 +235,7 @@ func mapStates[V any]() keyedStates {
 			*state.(*map[string]V) = values
 		},
 	}
-	if copier.parts&govalue.Collections != 0 {
+	if copier.parts&(govalue.Collections|govalue.Floats) != 0 {
 		// A model can tell a nil slice from an empty one, and a pointer from another with the same content. So
 		// govalue.Content, which cannot, would merge values that lead to different results.
 		states.identity = func(stored any) any { return string(govalue.AppendKey(nil, stored.(storedValue[V]).value)) }

@@ -58,8 +58,8 @@ func isNone(item any) bool { return item == nil || reflect.ValueOf(item).IsZero(
 // element returns item in a form that == compares by content. An item that may hold references, such as a slice, a
 // pointer or a struct, is replaced by a text of its content.
 func element(item any) any {
-	// The kinds before Array are the booleans and the numbers.
-	if k := reflect.ValueOf(item).Kind(); k >= reflect.Array && k != reflect.String {
+	// The kinds before Float32 are the booleans and the integers. A float may be NaN, which == takes for no other value.
+	if k := reflect.ValueOf(item).Kind(); k >= reflect.Float32 && k != reflect.String {
 		return comparableContent(govalue.Content(item))
 	}
 	return item

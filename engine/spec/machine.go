@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/govalue"
 )
 
 // newMachine is Subject.Machine. It picks a type that has the methods of those optional interfaces that the model
@@ -200,14 +201,14 @@ func (t *machine) advance(op int32) bool {
 	var before uint64
 	if t.debug {
 		given = deref(t.cursor.state)
-		before = fingerprint(given) // a deep hash
+		before = govalue.Fingerprint(given) // a deep hash
 	}
 	ok := t.model.step(t, t.call(op))
 	if t.model.slow {
 		// A StepContext whose context is done may return any result, which must not be used.
 		t.checkInterrupt()
 	}
-	if t.debug && fingerprint(given) != before {
+	if t.debug && govalue.Fingerprint(given) != before {
 		panic(errMutated)
 	}
 	t.chargeForStates(op, algo.OneIf(ok))

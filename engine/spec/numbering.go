@@ -1,6 +1,9 @@
 package spec
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/govalue"
+)
 
 // numbering numbers comparable values from 0. Recorded values, which most are,
 // have a table of their own: their handles are hashed much faster. Integers that
@@ -10,6 +13,7 @@ type numbering struct {
 	large    intTable // other integers, with their numbers plus one
 	recorded map[history.Value]int32
 	other    map[any]int32
+	withNaN  map[comparableContent]int32 // those of other that hold a NaN
 	count    int32
 	null     int32 // the number of null plus one, or 0; most keys start as null, which is not worth a map for each
 }
@@ -23,6 +27,16 @@ func (t *numbering) of(what any) (n int32, fresh bool) {
 		}
 		if t.other == nil {
 			t.other = map[any]int32{}
+		}
+		if same := what; what != same { // it holds a NaN, so the map never finds it
+			content := comparableContent(govalue.Content(what))
+			if n, known := t.withNaN[content]; known {
+				return n, false
+			}
+			if t.withNaN == nil {
+				t.withNaN = map[comparableContent]int32{}
+			}
+			t.withNaN[content] = t.count
 		}
 		t.other[what] = t.next()
 		return t.count - 1, true

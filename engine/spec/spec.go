@@ -38,7 +38,7 @@ type Model[S, In, Out any] struct {
 	// follow, none if the operation cannot return *out in s.
 	Steps func(s S, in In, out *Out) []S
 
-	// Equal compares answers for Apply; nil: ==.
+	// Equal compares answers for Apply; nil: ==, but NaN equals NaN.
 	Equal func(a, b Out) bool
 	// States numbers states; nil: by ==, for comparable S.
 	States func() States[S]
@@ -136,9 +136,10 @@ type Model[S, In, Out any] struct {
 	// "overdraft: account 3 holds only 5". It does not apply to Steps.
 	NamesAnomalies bool
 
-	keyed     *keyedModel[In, Out]     // set by ApplyOnDemand and StepOnDemand
-	hasLabels bool                     // set by WithLabels
-	direct    *directSteps[S, In, Out] // set by WithOwnCopies
+	keyed       *keyedModel[In, Out]     // set by ApplyOnDemand and StepOnDemand
+	hasLabels   bool                     // set by WithLabels
+	direct      *directSteps[S, In, Out] // set by WithOwnCopies
+	checkStates func() error             // set by WithStateCheck
 
 	_ struct{}
 }
@@ -236,6 +237,9 @@ type Subject struct {
 	// of it. ctx reaches slow steps. With debug, every step is checked for
 	// changing its argument.
 	Machine func(ctx context.Context, v *history.View, debug bool) Machine
+	// CheckStates returns an error if a step of some Machine has modified a state, so that no verdict can be trusted. It
+	// may be nil.
+	CheckStates func() error
 	// Asks reports whether operation i is read-only whatever its answer; nil:
 	// the model cannot tell.
 	Asks func(i int32) bool

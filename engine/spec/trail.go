@@ -53,7 +53,7 @@ type GuessingTrail struct {
 	kept    hashedLazily  // the latest GuessesKept states of Keep, as a ring
 	keeps   int32         // calls of Keep since Start
 	// replacesState says that an update has returned other slices or maps than it was given. The model then presumably
-	// leaves its argument alone, and needs no copy.
+	// leaves its argument alone, and needs no copy unless it could append in place.
 	replacesState bool
 }
 
@@ -91,7 +91,7 @@ func NewGuessingTrail(m Machine) *GuessingTrail {
 	}
 	t := baseMachine(m)
 	isRemote := t.model.remote.Step != nil
-	// The first steps of a state with pointers are watched for mistakes, whose errors a guess would discard.
+	// The steps of a state with pointers are watched for mistakes, and the error must name the operation. A guess cannot.
 	if isRemote || !hasFastPath && govalue.HasPointers(t.model.state) {
 		return nil
 	}
@@ -137,7 +137,7 @@ func (t *GuessingTrail) Step(depth, op int32) (isLegal, isUnchanged bool) {
 	if t.inPlace == nil {
 		isLegal = t.machine.advance(op)
 	} else {
-		if !isRead && !t.replacesState {
+		if !isRead && (!t.replacesState || t.inPlace.hasSpareCapacity()) {
 			t.inPlace.copyState()
 		}
 		var isReplaced bool

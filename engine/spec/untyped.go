@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/govalue"
 	"pinyon/internal/traits"
 )
 
@@ -49,6 +50,8 @@ type untyped struct {
 	keyed *keyedFunctions
 	// hasLabels is set by WithLabels.
 	hasLabels bool
+	// checkStates is set by WithStateCheck.
+	checkStates func() error
 
 	newCursor func() cursor
 	// init sets *s to *start or, if start is nil, to the initial state of the object named keys[key].
@@ -134,7 +137,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	u := &untyped{
 		name: m.Name, family: m.Family, learns: m.Learns, namesAnomalies: m.NamesAnomalies,
 		state: reflect.TypeOf(m.Unknown).Elem(), ownStates: m.States != nil, slow: m.StepContext != nil,
-		resultFunctions: eraseResults(m), hasLabels: m.hasLabels,
+		resultFunctions: eraseResults(m), hasLabels: m.hasLabels, checkStates: m.checkStates,
 	}
 	u.like = m.Like
 	u.keyed = eraseKeyed(m)
@@ -200,6 +203,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 
 // eraseStep returns untyped.step for m.
 func eraseStep[S, In, Out any](m *Model[S, In, Out]) func(*machine, call) bool {
+	equal := resultEqual(m.Equal)
 	return func(t *machine, c call) (ok bool) {
 		s := t.cursor.state.(*S)
 		in := c.in.(*In)
@@ -209,8 +213,8 @@ func eraseStep[S, In, Out any](m *Model[S, In, Out]) func(*machine, call) bool {
 			*s, got, ok = m.Apply(*s, *in)
 			if !ok || out == nil {
 				return ok
-			} else if m.Equal != nil {
-				return m.Equal(got, *out)
+			} else if equal != nil {
+				return equal(got, *out)
 			}
 			return any(got) == any(*out)
 		case m.Step != nil:
@@ -222,6 +226,14 @@ func eraseStep[S, In, Out any](m *Model[S, In, Out]) func(*machine, call) bool {
 	}
 }
 
+// resultEqual returns the function that compares the results of a model whose Equal is own, or nil if == does.
+func resultEqual[Out any](own func(a, b Out) bool) func(a, b Out) bool {
+	if own == nil && govalue.PartsOf[Out]() == govalue.Floats {
+		return govalue.Equal[Out]
+	}
+	return own
+}
+
 // eraseResults wraps the functions with which m computes and compares results.
 func eraseResults[S, In, Out any](m *Model[S, In, Out]) (f resultFunctions) {
 	if _, ok := any((*In)(nil)).(valueInput); ok {
@@ -230,9 +242,10 @@ func eraseResults[S, In, Out any](m *Model[S, In, Out]) (f resultFunctions) {
 	if m.Apply != nil {
 		f.resultType = reflect.TypeOf((*Out)(nil)).Elem()
 		f.inputOf = deref
+		equal := resultEqual(m.Equal)
 		f.fits = func(result any, c call) bool {
-			if m.Equal != nil {
-				return m.Equal(*result.(*Out), *c.out.(*Out))
+			if equal != nil {
+				return equal(*result.(*Out), *c.out.(*Out))
 			}
 			return any(*result.(*Out)) == any(*c.out.(*Out))
 		}

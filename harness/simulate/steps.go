@@ -63,12 +63,12 @@ func (s *Steps[S]) Add(actor, label string, next S, events ...Event) {
 
 // Clone returns a copy of s that shares no slice or map with it. It does not
 // follow pointers.
-func Clone[S any](s S) S { return govalue.Clone(s) }
+func Clone[S any](s S) S { return govalue.CloneClipped(s) }
 
 // newSteps returns a collector for use by one goroutine.
 func (p Protocol[S]) newSteps() *Steps[S] {
 	// PartsOf is a bit set of the kinds of references in S.
-	return &Steps[S]{protocol: p, flatState: govalue.PartsOf[S]() == 0}
+	return &Steps[S]{protocol: p, flatState: govalue.PartsOf[S]()&^govalue.Floats == 0}
 }
 
 // initialState returns the state in which every run starts. It shares no slice or map with another run.

@@ -1,19 +1,25 @@
 package govalue
 
 // The checker returns to earlier states of a model, so a step must not change the state that it is given. But a Go
-// assignment shares slices and maps. This file makes copies that share neither (Clone), and offers a cheaper
-// protection for a model that only appends (Clip). It also makes an initial state whose maps are ready for use
-// (Empty).
+// assignment shares slices and maps. This file makes copies that share neither (Clone). It also makes an initial state
+// whose maps are ready for use (Empty).
 
 import (
 	"reflect"
 	"slices"
 )
 
-// Clone returns a copy of x that shares no slice or map with it. Pointers are
-// kept as they are, since a model may compare them.
+// Clone returns a copy of x that shares no slice or map with it. Each slice keeps its capacity, which may have a meaning,
+// such as the bound of a queue. Pointers are kept as they are, since a model may compare them.
 func Clone[T any](x T) T {
 	unshare(reflect.ValueOf(&x).Elem(), true, 0)
+	return x
+}
+
+// CloneClipped is like Clone, but neither reads nor keeps the spare capacity of slices. It suits a recorded value, which
+// may be a small part of a buffer that is still in use.
+func CloneClipped[T any](x T) T {
+	unshare(reflect.ValueOf(&x).Elem(), false, 0)
 	return x
 }
 
@@ -46,52 +52,31 @@ func CollectionsIn(v reflect.Value) (collections []reflect.Value) {
 	return collections
 }
 
-// Clip returns x without the spare capacity of its slices, so that appending to them allocates and overwrites
-// nothing. x may be a slice, or a struct or array that contains slices.
-func Clip(x any) any {
-	switch v := reflect.ValueOf(x); v.Kind() {
-	case reflect.Slice:
-		if v.Len() == v.Cap() {
-			return x
-		}
-	case reflect.Struct, reflect.Array:
-		if !HasCollections(v.Type()) {
-			return x
-		}
-	default:
-		return x
-	}
-	clipped := x
-	unshare(reflect.ValueOf(&clipped).Elem(), false, 0)
-	return clipped
-}
-
 // HasCollections reports whether a value of type t may contain a slice or a map.
 func HasCollections(t reflect.Type) bool { return infoOf(t).parts&Collections != 0 }
 
 // HasPointers reports whether a value of type t may contain a pointer, a channel or a function.
 func HasPointers(t reflect.Type) bool { return infoOf(t).parts&Pointers != 0 }
 
-// unshare replaces the slices and maps in the variable v with copies. If makeCopies is false, it only clips the
-// slices, and does not look into them or into maps.
-func unshare(v reflect.Value, makeCopies bool, depth int) {
+// unshare replaces the slices and maps in the variable v with copies.
+func unshare(v reflect.Value, keepsCapacity bool, depth int) {
 	depth = deeper(depth)
 	switch t := v.Type(); v.Kind() {
 	case reflect.Interface:
 		// The content of an interface cannot be changed in place, so change a copy and put that back.
 		if !v.IsNil() && HasCollections(v.Elem().Type()) {
 			e := addressable(v.Elem())
-			unshare(e, makeCopies, depth)
+			unshare(e, keepsCapacity, depth)
 			v.Set(e)
 		}
 	case reflect.Struct:
 		for _, f := range infoOf(t).fields {
 			if HasCollections(f.Type) {
-				unshare(fieldOf(v, f), makeCopies, depth)
+				unshare(fieldOf(v, f), keepsCapacity, depth)
 			}
 		}
 	case reflect.Map:
-		if !makeCopies || v.IsNil() {
+		if v.IsNil() {
 			return
 		}
 		if fast := fastMaps[t]; fast != nil {
@@ -103,26 +88,34 @@ func unshare(v reflect.Value, makeCopies bool, depth int) {
 			for it := v.MapRange(); it.Next(); {
 				k.SetIterKey(it)
 				e.SetIterValue(it)
-				unshare(e, makeCopies, depth)
+				unshare(e, keepsCapacity, depth)
 				m.SetMapIndex(k, e)
 			}
 			v.Set(m)
 		}
 	case reflect.Slice:
-		if !makeCopies || v.IsNil() {
-			v.SetCap(v.Len())
+		if v.IsNil() {
 			return
+		}
+		length := v.Len()
+		if keepsCapacity {
+			v.SetLen(v.Cap()) // until the elements are copied
 		}
 		s := reflect.MakeSlice(t, v.Len(), v.Len())
 		reflect.Copy(s, v)
 		v.Set(s)
-		// The elements may contain collections too.
-		fallthrough
+		unshareElements(v, keepsCapacity, depth)
+		v.SetLen(length)
 	case reflect.Array:
-		if HasCollections(t.Elem()) {
-			for i := range v.Len() {
-				unshare(v.Index(i), makeCopies, depth)
-			}
+		unshareElements(v, keepsCapacity, depth)
+	}
+}
+
+// unshareElements is unshare for the elements of the slice or array v.
+func unshareElements(v reflect.Value, keepsCapacity bool, depth int) {
+	if HasCollections(v.Type().Elem()) {
+		for i := range v.Len() {
+			unshare(v.Index(i), keepsCapacity, depth)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func distinct() []any {
 }
 
 func TestKeysTellValuesApart(t *testing.T) {
-	values := distinct()
+	values := append(distinct(), make([]byte, 0, 1), math.Copysign(0, -1), 0.0)
 	for i, a := range values {
 		for j, b := range values {
 			if bytes.Equal(AppendKey(nil, a), AppendKey(nil, Clone(b))) != (i == j) {
@@ -66,6 +66,9 @@ func TestEqual(t *testing.T) {
 	if !Equal(push{new(1)}, push{new(1)}) || Equal(push{new(1)}, push{new(2)}) || !Equal(nil, []int{}) || !Equal(now, now.UTC()) || !Equal(ring, ring) || Equal(ring, &node{}) {
 		t.Fail()
 	}
+	if !Equal([]float64{math.NaN()}, []float64{math.Copysign(math.NaN(), -1)}) || Equal(math.NaN(), 1) {
+		t.Error("a NaN must equal every NaN, and nothing else")
+	}
 	if _, err := NewCodec().Encode(ring); err == nil {
 		t.Error("encoded a cycle")
 	}
@@ -76,6 +79,33 @@ func TestCloneSharesNothing(t *testing.T) {
 	c := Clone([]any{node{tags: map[[2]int][]string{{}: tags}}})
 	if tags[0] = "y"; c[0].(node).tags[[2]int{}][0] != "x" {
 		t.Fail()
+	}
+}
+
+func TestCloneKeepsCapacity(t *testing.T) {
+	original := map[string][][]int{"a": append(make([][]int, 0, 3), make([]int, 1, 5))}
+	if c := Clone(original)["a"]; len(c) != 1 || cap(c) != 3 || len(c[0]) != 1 || cap(c[0]) != 5 {
+		t.Errorf("Clone gave %v, with the capacities %d and %d", c, cap(c), cap(c[0]))
+	}
+	if c := CloneClipped(original)["a"]; cap(c) != 1 || cap(c[0]) != 1 {
+		t.Errorf("CloneClipped gave the capacities %d and %d", cap(c), cap(c[0]))
+	}
+}
+
+func TestBranches(t *testing.T) {
+	got := Branches(make([]int, 0, 2), func(s []int) [][]int { return [][]int{append(s, 1), append(s, 2), s} })
+	if !Equal(got, [][]int{{1}, {2}, {}}) {
+		t.Errorf("two appends gave %v", got)
+	}
+	// Both results share one append, which needs room.
+	got = Branches(make([]int, 0, 2), func(s []int) [][]int {
+		if len(s) < cap(s) {
+			s = append(s, 1)
+		}
+		return [][]int{s, s}
+	})
+	if !Equal(got, [][]int{{1}, {1}}) {
+		t.Errorf("one append gave %v", got)
 	}
 }
 

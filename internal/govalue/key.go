@@ -4,12 +4,14 @@ package govalue
 // does not work on slices and maps. This file turns any value into a key: a string of bytes that can be compared
 // and hashed. Each part of a key shows where it ends, so different values of one type never give the same bytes.
 //
-// There are two kinds of key. AppendKey is strict, for states: pointers are compared by address. Content is
-// lenient, for results: pointers are followed.
+// AppendKey is strict, for states: it tells apart whatever a model can, and compares pointers by address. AppendDeepKey
+// is as strict, but follows pointers. Content is lenient, for results, and follows pointers too.
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"errors"
 	"math"
 	"reflect"
 	"slices"
@@ -18,7 +20,7 @@ import (
 )
 
 // AppendKey appends bytes that two values of type T share only if they are
-// interchangeable: == extended to slices and maps. The bytes hold addresses, so
+// interchangeable: == extended to maps, and to slices with their capacities. The bytes hold addresses, so
 // they are valid only while x is reachable.
 func AppendKey[T any](b []byte, x T) []byte {
 	return AppendKeyOf(b, reflect.ValueOf(&x).Elem())
@@ -27,8 +29,19 @@ func AppendKey[T any](b []byte, x T) []byte {
 // AppendKeyOf is AppendKey for the value in the variable v.
 func AppendKeyOf(b []byte, v reflect.Value) []byte { return keyWriter{}.append(b, v, 0) }
 
+// AppendDeepKey is like AppendKey, but has the targets of pointers in place of their addresses. It reports false if x is
+// cyclic or very large.
+func AppendDeepKey(b []byte, x any) (_ []byte, ok bool) {
+	err := catchWalkError(func() { b = keyWriter{isDeep: true}.append(b, reflect.ValueOf(&x).Elem(), 0) })
+	return b, err == nil
+}
+
+// maxDeepKey is about the greatest length of a key of AppendDeepKey. Without a limit, a value whose pointers share their
+// targets could have a key of exponential length.
+const maxDeepKey = 1 << 18
+
 // Content is a key that follows pointers, takes a nil slice or map for an empty
-// one, and a time for its instant. It is nil for a cyclic value.
+// one, a time for its instant, and every NaN for the same value. It is nil for a cyclic value.
 func Content[T any](x T) (b []byte) {
 	_ = catchWalkError(func() { b = keyWriter{byContent: true}.append([]byte{}, reflect.ValueOf(&x).Elem(), 0) })
 	return b
@@ -51,7 +64,7 @@ func Equal[T any](a, b T) bool {
 // maxPlainDepth is how deep plainlyDiffer looks, since a value may be cyclic.
 const maxPlainDepth = 5
 
-// plainlyDiffer reports whether two values of one type differ in an integer, a string or a length. Most results that a
+// plainlyDiffer reports whether two values of one type differ in a number, a string or a length. Most results that a
 // search compares do, and this finds that without making their keys.
 func plainlyDiffer(a, b reflect.Value, depth int) bool {
 	switch kind := a.Kind(); {
@@ -59,6 +72,8 @@ func plainlyDiffer(a, b reflect.Value, depth int) bool {
 		return a.Int() != b.Int()
 	case a.CanUint():
 		return a.Uint() != b.Uint()
+	case a.CanFloat():
+		return cmp.Compare(a.Float(), b.Float()) != 0 // which, unlike ==, takes two NaNs for equal
 	case kind == reflect.String:
 		return a.String() != b.String()
 	case kind == reflect.Map:
@@ -82,8 +97,9 @@ func plainlyDiffer(a, b reflect.Value, depth int) bool {
 	return false
 }
 
-// keyWriter writes keys: those of Content if byContent is set, and otherwise those of AppendKey.
-type keyWriter struct{ byContent bool }
+// keyWriter writes keys: those of Content if byContent is set, those of AppendDeepKey if isDeep is, and otherwise those of
+// AppendKey.
+type keyWriter struct{ byContent, isDeep bool }
 
 // append appends the key of v to b.
 func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
@@ -98,6 +114,9 @@ func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
 		return k.float(k.float(b, real(v.Complex())), imag(v.Complex()))
 	}
 	depth = deeper(depth)
+	if k.isDeep && len(b) > maxDeepKey {
+		panic(walkError{errors.New("the value is too large")})
+	}
 	switch v.Kind() {
 	case reflect.Bool:
 		return appendBool(b, v.Bool())
@@ -113,6 +132,7 @@ func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
 		v = addressable(v)
 		// A persistent collection is interned, so its address stands for its content.
 		k.byContent = k.byContent && !info.persistent
+		k.isDeep = k.isDeep && !info.persistent && v.Type() != timeType
 		for _, f := range info.fields {
 			b = k.append(b, fieldOf(v, f), depth)
 		}
@@ -129,7 +149,7 @@ func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
 	// The address of the type's descriptor stands for the dynamic type.
 	case v.Kind() == reflect.Interface:
 		return k.append(appendAddress(b, reflect.ValueOf(v.Elem().Type()).UnsafePointer()), v.Elem(), depth)
-	case v.Kind() == reflect.Pointer && k.byContent:
+	case v.Kind() == reflect.Pointer && (k.byContent || k.isDeep):
 		return k.append(b, v.Elem(), depth)
 	}
 	// Not v.UnsafePointer, which is the same for all closures of one function.
@@ -140,6 +160,9 @@ func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
 func (k keyWriter) collection(b []byte, v reflect.Value, depth int) []byte {
 	b = appendBool(b, !k.byContent && v.Kind() != reflect.Array && v.IsNil())
 	b = binary.AppendUvarint(b, uint64(v.Len()))
+	if v.Kind() == reflect.Slice && !k.byContent {
+		b = binary.AppendUvarint(b, uint64(v.Cap()))
+	}
 	if v.Kind() != reflect.Map {
 		for i := range v.Len() {
 			b = k.append(b, v.Index(i), depth)
@@ -172,6 +195,10 @@ func (k keyWriter) float(b []byte, f float64) []byte {
 	if k.byContent && f == 0 {
 		// -0 equals 0, but has other bits.
 		f = 0
+	}
+	if k.byContent && math.IsNaN(f) {
+		// The bits of a NaN depend on how it was computed.
+		f = math.NaN()
 	}
 	return binary.AppendUvarint(b, math.Float64bits(f))
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // Parts is the set of indirections that a type contains. An indirection is a part for which == does not compare
-// the content, or an assignment does not copy it.
+// the content exactly, or an assignment does not copy it.
 type Parts uint8
 
 // The indirections. An interface may hold any.
@@ -22,6 +22,8 @@ const (
 	Collections Parts = 1 << iota // slices and maps
 	Pointers                      // also channels and functions
 	Times                         // time.Time, for which == is too strict
+	Slices                        // those of the Collections that append may write to
+	Floats                        // for which == takes 0 for -0, and a NaN not for itself
 )
 
 // These types are immutable, so the pointers inside them do not count as indirections.
@@ -57,6 +59,14 @@ func contentOf(v reflect.Value) (content reflect.Value) {
 
 // PartsOf returns the indirections in T. It does not look at what a pointer leads to.
 func PartsOf[T any]() Parts { return infoOf(reflect.TypeFor[T]()).parts }
+
+// PartsOfType is PartsOf for the type t, which may be nil.
+func PartsOfType(t reflect.Type) Parts {
+	if t == nil {
+		return 0
+	}
+	return infoOf(t).parts
+}
 
 // typeInfo is what the walks need to know about a type.
 type typeInfo struct {
@@ -104,13 +114,15 @@ func partsOf(t reflect.Type, seen map[reflect.Type]bool) (p Parts) {
 	seen[t] = true
 	switch t.Kind() {
 	case reflect.Interface:
-		return Collections | Pointers | Times
+		return Collections | Pointers | Times | Slices | Floats
+	case reflect.Float32, reflect.Float64, reflect.Complex64, reflect.Complex128:
+		return Floats
 	case reflect.Pointer, reflect.UnsafePointer, reflect.Chan, reflect.Func:
 		return Pointers
 	case reflect.Map:
 		return Collections | partsOf(t.Key(), seen) | partsOf(t.Elem(), seen)
 	case reflect.Slice:
-		return Collections | partsOf(t.Elem(), seen)
+		return Collections | Slices | partsOf(t.Elem(), seen)
 	case reflect.Array:
 		return partsOf(t.Elem(), seen)
 	case reflect.Struct:

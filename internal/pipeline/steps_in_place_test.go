@@ -38,8 +38,9 @@ func TestStepsInPlaceLeaveOtherMapsAlone(t *testing.T) {
 	}
 }
 
-// A step that appends must not overwrite the slice that it was given, even if an earlier step has left room in it.
-func TestStepsInPlaceGetNoSpareCapacity(t *testing.T) {
+// The room that an earlier step has left in a slice stays, as it does when the steps run without Pinyon. So this push
+// sorts the array of s, and then finds 1 in it.
+func TestStepsInPlaceKeepSpareCapacity(t *testing.T) {
 	model := spec.Model[[]int, int, int]{
 		Init: func() []int { return []int{5, 9} },
 		Apply: func(s []int, in int) (next []int, greatest int, ok bool) {
@@ -50,7 +51,7 @@ func TestStepsInPlaceGetNoSpareCapacity(t *testing.T) {
 			return next, s[len(s)-1], true
 		},
 	}
-	for last, want := range map[int]spec.Kind{5: spec.Consistent, 1: spec.Violation} {
+	for last, want := range map[int]spec.Kind{1: spec.Consistent, 5: spec.Violation} {
 		h := &history.Of[int, int]{Ops: []history.Op[int, int]{
 			{F: "pop", Out: 9, Invoke: 0, Return: 1}, {F: "push", In: 1, Out: last, Invoke: 2, Return: 3},
 		}}

@@ -179,6 +179,12 @@ func (l *opLog[In, Out]) finish(o pipeline.Options) (result *pipeline.Result) {
 		return noVerdict(err)
 	}
 	ops := l.byCall()
+	for _, op := range ops {
+		if l.watchesPointers && op.currentFingerprint() != op.fingerprint {
+			return noVerdict(errs.Malformedf("the input or result of %v was modified through a pointer after the call "+
+				"had returned; record a copy or an ID in its place", op))
+		}
+	}
 	h := l.history(ops)
 	o.SettleTimeouts(&h.Header) // so that a saved history has these settings
 	saved, err := l.id.historyToReplay(l.t)

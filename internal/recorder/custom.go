@@ -35,6 +35,7 @@ func Custom[S, In, Out any](t TB, m spec.Model[S, In, Out], o []pipeline.Options
 	t.Helper()
 	// start returns the opLog of a new recording, which is checked when the test ends.
 	l := start(t, newCustomModel(m), o)
+	l.watchesPointers = (govalue.PartsOf[In]()|govalue.PartsOf[Out]())&govalue.Pointers != 0
 	return l.Test, l.newClient
 }
 

@@ -29,6 +29,7 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 	// output that it has returned.
 	cloneIn := govalue.PartsOf[In]()&govalue.Collections != 0
 	cloneOut := govalue.PartsOf[Out]()&govalue.Collections != 0
+	outHasPointers := govalue.PartsOf[Out]()&govalue.Pointers != 0
 	kind := StepKind{Implemented: true, HasResult: true, Generate: func(g *Generator) Step {
 		op := &Op{customIn: new(input(g.Rand))}
 		op.F = govalue.Verb(*op.customIn.(*In))
@@ -44,9 +45,13 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 			_, _ = c.record(op, func() (_ result, err error) {
 				*out, err = call(object, in)
 				if cloneOut {
-					*out = govalue.Clone(*out)
+					*out = govalue.CloneClipped(*out)
 				}
-				return result{customOut: out}, err
+				returned := result{customOut: out}
+				if outHasPointers {
+					returned.fingerprint = govalue.Fingerprint(out)
+				}
+				return returned, err
 			})
 		}}
 	}}

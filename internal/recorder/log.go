@@ -75,7 +75,12 @@ type extra struct {
 	node     string
 	err      error
 	hints    []history.Hint
+	// fingerprint is that of the entry when the call returned, if the log watches pointers.
+	fingerprint uint64
 }
+
+// currentFingerprint returns a hash of the input and the output, with all that their pointers lead to.
+func (e *entry[In, Out]) currentFingerprint() uint64 { return govalue.Fingerprint([2]any{e.in, e.out}) }
 
 // loggedOp is a whole operation: its entry, its extra fields and its client.
 type loggedOp[In, Out any] struct {
@@ -91,7 +96,10 @@ type opLog[In, Out any] struct {
 	// cloneIn and cloneOut say that inputs, or outputs, have slices or maps. They are then copied, since the test
 	// may modify them later.
 	cloneIn, cloneOut bool
-	clients           []*Client[In, Out] // guarded by mu
+	// watchesPointers says that they have pointers. A model may compare those, so their targets cannot be copied, and
+	// must stay as they were when the call returned.
+	watchesPointers bool
+	clients         []*Client[In, Out] // guarded by mu
 }
 
 // Client records the operations of one goroutine.
@@ -181,7 +189,7 @@ func (c *Client[In, Out]) begin(key string, in In, at Site) *entry[In, Out] {
 			c, c.describe(in, at), c.describe(c.last.in, c.last.site))
 		return nil
 	case c.recording.cloneIn:
-		in = govalue.Clone(in)
+		in = govalue.CloneClipped(in)
 	}
 	c.last = c.entries.add(entry[In, Out]{in: in, site: at})
 	c.lastExtra = nil
@@ -208,13 +216,16 @@ func (c *Client[In, Out]) extra() *extra {
 func (c *Client[In, Out]) end(op *entry[In, Out], out Out, err error) {
 	seq, ret := c.recording.clock.next()
 	if c.recording.cloneOut {
-		out = govalue.Clone(out)
+		out = govalue.CloneClipped(out)
 	}
 	c.mu.Lock()
 	op.retSeq = seq
 	op.ret = ret
 	op.out = out
 	c.running = false
+	if c.recording.watchesPointers {
+		c.extra().fingerprint = op.currentFingerprint()
+	}
 	if err != nil {
 		c.extra().err = withoutSecrets{err}
 	}

@@ -4,7 +4,10 @@ package recorder
 // StressMap. Each of those describes its object by an ObjectSpec, whose StepKinds generate Steps. When a step
 // runs, it calls the object and records the call through a Caller.
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/govalue"
+)
 
 // An ObjectSpec is what the stress tester knows of an object: how to make it, which calls it offers, and what
 // model it follows. It has no type parameters, so that a typed wrapper costs its user only the compilation of a
@@ -111,6 +114,13 @@ type Op struct {
 type result struct {
 	value     history.Value
 	customOut any // a *Out
+	// fingerprint is that of customOut when the call returned, or 0 if Out has no pointers.
+	fingerprint uint64
+}
+
+// isModified reports whether the data behind a pointer in r has changed since the call returned.
+func (r result) isModified() bool {
+	return r.fingerprint != 0 && govalue.Fingerprint(r.customOut) != r.fingerprint
 }
 
 // SingleCall returns the step that makes one call.

@@ -369,6 +369,12 @@ var misuses = map[string]func(t pinyon.TB){
 		m := pinyon.Model[*int, int, int]{Init: func() *int { return new(0) }, Apply: func(s *int, n int) (*int, int, bool) { *s += n; return s, *s, true }}
 		pinyon.Record(t, m).Client().Do(1, returns(1))
 	},
+	`the input or result of 1 at @ was modified through a pointer after the call`: func(t pinyon.TB) {
+		m := pinyon.Model[int, int, *int]{Apply: func(sum, n int) (int, *int, bool) { return sum + n, new(sum + n), true }}
+		result := new(7)
+		pinyon.Record(t, m).Client().Do(1, returns(result))
+		*result = 1 // which would be right
+	},
 	`no operation for the hint "rev"`: func(t pinyon.TB) { pinyon.RecordCounter(t).Client().Hint("rev", 1) },
 	`cannot compare a \*int`:          func(t pinyon.TB) { pinyon.RecordQueue[*int](t) },
 	`sequentail`:                      func(t pinyon.TB) { pinyon.RecordMutex(t, pinyon.Options{Level: "sequentail"}) },

@@ -189,6 +189,10 @@ func (t *trial) countAndCheck(log *opLog[*Op, result], ops round) (f *failure) {
 		}
 		return f
 	}
+	if f = t.modifiedResult(ops); f != nil {
+		p.countFailure(ops)
+		return f
+	}
 	v, known := t.cache.lookup(ops)
 	if !known {
 		v, f = t.checkNewRound(log, ops)
@@ -212,6 +216,20 @@ func (t *trial) countAndCheck(log *opLog[*Op, result], ops round) (f *failure) {
 		}
 	}
 	return f
+}
+
+// modifiedResult returns the failure of a round in which a result is no longer what its call returned, or nil.
+func (t *trial) modifiedResult(ops round) *failure {
+	for _, op := range ops {
+		if op.out.isModified() {
+			f := &failure{kind: unusable, script: t.script, calls: ops}
+			f.err = fmt.Errorf("the result of %s was modified through a pointer after the call had returned; "+
+				"return a copy or an ID in its place\nrerun   %s",
+				t.tester.model.describeCall(f.methodOf(op), op.in), t.tester.repeatCommand(f))
+			return f
+		}
+	}
+	return nil
 }
 
 // checkNewRound checks a round that is not in the cache, and caches its verdict unless that depends on the times

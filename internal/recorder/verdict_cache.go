@@ -115,10 +115,10 @@ func hashResults(ops round) (hash uint64) {
 			outcome: outcomeOf(op.err),
 		}
 		if op.out.customOut != nil {
-			// Content encodes a value as bytes, following its pointers.
-			content := govalue.Content(op.out.customOut)
+			// The key must be strict, since the model may tell a nil slice from an empty one, for example.
+			content, hasKey := govalue.AppendDeepKey(nil, op.out.customOut)
 			c.content = maphash.Bytes(hashSeed, content)
-			if content == nil { // the output has a cycle of pointers
+			if !hasKey { // the output has a cycle of pointers, or is very large
 				c.content = uint64(op.invoke) // the time makes the round look new
 			}
 		}

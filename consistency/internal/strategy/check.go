@@ -107,6 +107,9 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	if err == nil && v.Kind == spec.Consistent && q.LeavesOutReadHints() {
 		v, err = unused.withReadHints(v)
 	}
+	if err == nil && s.CheckStates != nil {
+		err = s.CheckStates()
+	}
 	if err != nil {
 		return nil, err
 	}

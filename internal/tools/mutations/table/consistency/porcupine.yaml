@@ -46,8 +46,50 @@
   new: 'x >= 0'
   test: TestLateReturnsMustBeLegal
 
-- rule: "Drop-in: states share no spare capacity."
-  file: states.go
-  old: 's.value = govalue.Clip'
-  new: '_ = govalue.Clip'
+- rule: "Drop-in: the members of a set share no spare capacity."
+  file: nondeterministic.go
+  old: 'if govalue.HasSpareCapacity(s) {'
+  new: 'if false {'
+  test: TestTwoAppendsInOneStepGiveTwoStates
+
+- rule: "Drop-in: a violation among states that share memory is confirmed with watched steps."
+  file: protection.go
+  old: 't.parts&references == 0, !t.hasRetreated:'
+  new: 't.parts&references == 0, !t.hasRetreated, p.result.Kind == spec.Violation:'
   test: TestAppendingModel
+
+- rule: "Drop-in: a pass among states that share memory is replayed."
+  file: protection.go
+  old: 'return p.replay(ctx, m, p.result.Witness) == len(p.ops)'
+  new: 'return true'
+  test: TestDamagedStateGivesNoPass
+
+- rule: "Drop-in: a long search among maps is tested for writes to them."
+  file: protection.go
+  old: 'p.replay(ctx, watched, p.longest) == len(p.longest) && '
+  new: ''
+  test: TestWriteToAMapInALongSearch
+
+- rule: "Drop-in: a search in which a step has modified its state is repeated with copies."
+  file: protection.go
+  old: 'if watched.protection.watcher.IsIntact() {'
+  new: 'if true {'
+  test: TestDamagedStateGivesNoPass
+
+- rule: "Drop-in: no search starts from an initial state that a step has modified."
+  file: protection.go
+  old: 'govalue.Fingerprint(s.untouched) == s.fingerprint'
+  new: 'true'
+  test: TestModificationsThatCopiesCannotMend
+
+- rule: "Drop-in: copies count only if the model treats them like the originals."
+  file: protection.go
+  old: 'case !p.copiesAgree(b.Context(), m, copying):'
+  new: 'case false:'
+  test: TestModificationsThatCopiesCannotMend
+
+- rule: "Drop-in: Equal and Hash merge only states that the same operations have led to."
+  file: states.go
+  old: 'bytes.Equal(t.key, t.otherKey) && equalStates(s, t.states[n], equal)'
+  new: 'bytes.Equal(t.key, t.otherKey) || true'
+  test: TestOnlyEqualContentMergesStatesOfDifferentOperations

@@ -282,8 +282,8 @@
 
 - rule: A step that modifies the value of a key through a pointer is an error.
   file: keys.go
-  old: '!bytes.Equal(lent.content, govalue.Content(lent.value))'
-  new: '!bytes.Equal(lent.content, lent.content)'
+  old: 'govalue.FingerprintToCapacity(lent.value) != lent.fingerprint'
+  new: 'false'
   test: TestAChangeBehindAPointerIsAnError
 
 - rule: A write that keeps its value is no read.

@@ -84,7 +84,7 @@
 
 - rule: "Recorder: inputs are copied."
   file: log.go
-  old: 'in = govalue.Clone(in)'
+  old: 'in = govalue.CloneClipped(in)'
   new: ''
   test: TestRecordSlicesAndMaps
 
@@ -129,3 +129,15 @@
   old: 'uint64(returned), calledBefore(ops, op.retSeq)}'
   new: 'uint64(returned) & 0, 0}'
   test: TestMemoAgreesWithChecks
+
+- rule: "Recorder: a value that was modified after its call gives no verdict."
+  file: check.go
+  old: 'op.currentFingerprint() != op.fingerprint'
+  new: 'false'
+  test: TestRecordMisuse
+
+- rule: "Stress: a result that was modified after its call gives no verdict."
+  file: trial.go
+  old: 'if op.out.isModified() {'
+  new: 'if false {'
+  test: TestStressRefusesAModifiedResult
