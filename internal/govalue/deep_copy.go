@@ -9,8 +9,10 @@ package govalue
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"sort"
+	"sync"
 	"unsafe"
 
 	"pinyon/internal/algo"
@@ -116,7 +118,24 @@ func (c *deepCopier) redirect(p unsafe.Pointer, l *layout) {
 			*(*unsafe.Pointer)(at) = c.placeInCopy(*(*unsafe.Pointer)(at))
 		case reflect.Map:
 			*(*unsafe.Pointer)(at) = c.copyOfMap(reflect.NewAt(part.typ, at).Elem(), part)
+		case reflect.Struct:
+			if part.typ == syncMapType {
+				c.refillSyncMap((*sync.Map)(at))
+			} else {
+				reflect.NewAt(part.typ, at).Elem().SetZero() // another goroutine may hold the original lock
+			}
 		}
+	}
+}
+
+// refillSyncMap gives m, which shares its entries with the original, entries of its own.
+func (c *deepCopier) refillSyncMap(m *sync.Map) {
+	entries := maps.Collect(m.Range)
+	*m = sync.Map{}
+	for key, elem := range entries {
+		c.redirectInterface(reflect.ValueOf(&key).Elem())
+		c.redirectInterface(reflect.ValueOf(&elem).Elem())
+		m.Store(key, elem)
 	}
 }
 

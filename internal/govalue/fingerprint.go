@@ -173,6 +173,11 @@ func (w *memoryWalk) part(p unsafe.Pointer, part *part) uint64 {
 		return w.values(block{p, part.elem, part.typ.Len()})
 	case reflect.Interface:
 		return w.dynamicValue(reflect.NewAt(part.typ, p).Elem().Elem())
+	case reflect.Struct:
+		if part.typ != syncMapType {
+			return 0
+		}
+		return w.syncMap((*sync.Map)(p))
 	case reflect.Slice:
 		s := (*sliceHeader)(p)
 		count := s.length
@@ -194,6 +199,14 @@ func (w *memoryWalk) part(p unsafe.Pointer, part *part) uint64 {
 		w.visit(block{address, part.elem, 1})
 	}
 	return uint64(uintptr(address))
+}
+
+// syncMap is value for a sync.Map, whose entries can only be read through its methods.
+func (w *memoryWalk) syncMap(m *sync.Map) (hash uint64) {
+	for key, elem := range m.Range {
+		hash += mix(w.dynamicValue(reflect.ValueOf(key)), w.dynamicValue(reflect.ValueOf(elem)))
+	}
+	return hash
 }
 
 // visit gives b an entry, unless it has one.

@@ -22,7 +22,8 @@ type layout struct {
 
 type byteRange struct{ offset, size uintptr }
 
-// A part is a string, pointer, slice, array, map, interface or channel within a value.
+// A part is a string, pointer, slice, array, map, interface or channel within a value. Its kind is Struct for a sync.Map,
+// and for the types of coordinators.
 type part struct {
 	offset    uintptr
 	kind      reflect.Kind
@@ -63,8 +64,12 @@ func (b layoutBuilder) add(l *layout, t reflect.Type, offset uintptr) {
 	p := part{offset: offset, kind: t.Kind(), typ: t}
 	switch kind := t.Kind(); {
 	case t.Size() == 0:
-	case isOpaque(t), kind == reflect.Pointer && isOpaque(t.Elem()):
+	case isOpaque(t), kind == reflect.Pointer && isOpaque(t.Elem()) && !isAssignedWhole(t.Elem()):
 		l.addPlain(offset, t.Size())
+	case t == syncMapType, slices.Contains(coordinators, t):
+		l.parts = append(l.parts, p)
+	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
+		b.add(l, t.Field(0).Type.Elem(), offset) // an atomic.Pointer[T] is stored as a *T, and its first field is a [0]*T
 	case kind == reflect.Struct:
 		for _, f := range infoOf(t).fields {
 			b.add(l, f.Type, offset+f.Offset)
@@ -89,6 +94,17 @@ func (l *layout) addPlain(offset, size uintptr) {
 		return
 	}
 	l.plain = append(l.plain, byteRange{offset, size})
+}
+
+var syncMapType = reflect.TypeFor[sync.Map]()
+
+// coordinators are the types that goroutines change to take turns or to reuse memory. They hold no data, so a fingerprint
+// leaves them out, and a copy gets new ones. Otherwise a step that only reads under a lock would seem to modify its state.
+var coordinators = []reflect.Type{reflect.TypeFor[sync.Mutex](), reflect.TypeFor[sync.RWMutex](), reflect.TypeFor[sync.Pool]()}
+
+// isAssignedWhole reports whether the opaque type t is used as a value, which a step can overwrite through a pointer.
+func isAssignedWhole(t reflect.Type) bool {
+	return t == timeType || t == valueType || t.PkgPath() == "unique" || isPersistent(t)
 }
 
 // isOpaque reports whether t is a struct whose pointers no walk should follow.

@@ -5,6 +5,8 @@ import (
 	"io"
 	"math/big"
 	"reflect"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -141,5 +143,58 @@ func TestWatcherReadsLittleOfALargeStateAtEachStep(t *testing.T) {
 	state.err = io.EOF
 	if before.credit >= 0 || w.After(before) {
 		t.Errorf("the change was missed, or the credit of %d has paid for a whole verification", before.credit)
+	}
+}
+
+// guarded has the types of the standard library that hide their content, or change without any change of content.
+type guarded struct {
+	mu       sync.RWMutex
+	buffers  sync.Pool
+	deadline *time.Time
+	current  atomic.Pointer[int]
+	byKey    sync.Map
+}
+
+func newGuarded() *guarded {
+	x := &guarded{deadline: new(time.Unix(1, 0))}
+	x.current.Store(new(1))
+	x.byKey.Store("a", new(1))
+	return x
+}
+
+func TestChangesInLibraryTypesAreNoticedAndKeptFromTheOriginal(t *testing.T) {
+	for name, change := range map[string]func(x *guarded){
+		"time":           func(x *guarded) { *x.deadline = x.deadline.Add(time.Second) },
+		"atomic.Pointer": func(x *guarded) { *x.current.Load()++ },
+		"sync.Map":       func(x *guarded) { x.byKey.Store("b", 2) },
+		"behind a sync.Map": func(x *guarded) {
+			elem, _ := x.byKey.Load("a")
+			*elem.(*int)++
+		},
+	} {
+		x := newGuarded()
+		before := Fingerprint(x)
+		change(DeepCopy(x, nil).(*guarded))
+		if Fingerprint(x) != before {
+			t.Errorf("%s: a change of the copy has reached the original", name)
+		}
+		change(x)
+		if Fingerprint(x) == before {
+			t.Errorf("%s: the change was missed", name)
+		}
+	}
+}
+
+func TestLocksAndPoolsAreNoContent(t *testing.T) {
+	x := newGuarded()
+	before := Fingerprint(x)
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	x.buffers.Put(new(1))
+	if Fingerprint(x) != before {
+		t.Error("a value that is being read counts as modified")
+	}
+	if !DeepCopy(x, nil).(*guarded).mu.TryLock() {
+		t.Error("the copy is locked, and nobody will unlock it")
 	}
 }
