@@ -8,7 +8,11 @@ package spec
 // a step uses or reaches the state again. A failed check panics with a Misuse, a text that tells the user how the
 // model breaks its contract.
 
-import "pinyon/internal/govalue"
+import (
+	"bytes"
+
+	"pinyon/internal/govalue"
+)
 
 const errMutated Misuse = "the step changed the state that it was given; states must be immutable values"
 
@@ -21,9 +25,16 @@ func (t *machine) checkStep(state, op, next int32) {
 	}
 	t.checkUnchanged(next)
 	// View.Read marks the reads. It is nil if the model cannot tell them from updates.
-	if next != state && t.view.Read != nil && t.view.Read[op] && !t.model.learns {
+	if next != state && t.view.Read != nil && t.view.Read[op] && !t.model.learns && !t.differOnlyInCapacity(state, next) {
 		panic(Misuse("ReadOnly is true for this operation, but its step changed the state"))
 	}
+}
+
+// differOnlyInCapacity reports whether two states would be the same if their slices had no spare capacity. Many steps begin
+// with slices.Clone, which changes the capacity even in a read.
+func (t *machine) differOnlyInCapacity(a, b int32) bool {
+	key := func(state int32) []byte { return govalue.AppendKey(nil, govalue.CloneClipped(deref(t.load(state)))) }
+	return bytes.Equal(key(a), key(b))
 }
 
 // checkUnchanged panics if a numbered state differs from what it was when first seen. Comparing a step's argument

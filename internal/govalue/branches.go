@@ -23,15 +23,21 @@ func Branches[S any](state S, steps func(S) []S) []S {
 			continue
 		}
 		// The result that appended last was right. If the new results lack it, then the step depends on the capacity,
-		// and they say nothing about state.
-		apart := steps(CloneClipped(state))
+		// and they say nothing about state. If they have all, then none was lost, and the first have the true capacities.
+		apart := stepsWithoutSpareCapacity(state, steps)
 		isInBoth := func(i int32) bool { return Equal(apart[i], results[i]) }
-		if len(apart) == len(results) && slices.ContainsFunc(sharers, isInBoth) {
+		if len(apart) == len(results) && slices.ContainsFunc(sharers, isInBoth) && !Equal(apart, results) {
 			return apart
 		}
 		break
 	}
 	return results
+}
+
+// stepsWithoutSpareCapacity returns nil if the step panics, since the model need not expect such a state.
+func stepsWithoutSpareCapacity[S any](state S, steps func(S) []S) []S {
+	defer func() { _ = recover() }()
+	return steps(CloneClipped(state))
 }
 
 // HasSpareCapacity reports whether an append to some slice in x would write to memory that x shares with its copies by

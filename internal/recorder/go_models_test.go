@@ -238,3 +238,48 @@ func TestStressRefusesAModifiedResult(t *testing.T) {
 	})
 	expectVerdict(t, got, "the result of 0 was modified through a pointer after the call had returned")
 }
+
+func TestResultsThatShareAnAppendKeepTheirCapacity(t *testing.T) {
+	type outbox struct {
+		queue  []int
+		isSent bool
+	}
+	for _, evicts := range []bool{false, true} {
+		// The input 0 asks how many elements still fit.
+		m := pinyon.Model[outbox, int, int]{
+			Init: func() outbox { return outbox{queue: make([]int, 0, 4)} },
+			Steps: func(s outbox, in int, free *int) []outbox {
+				if in == 0 {
+					if free != nil && *free != cap(s.queue)-len(s.queue) {
+						return nil
+					}
+					return []outbox{s}
+				}
+				if evicts && len(s.queue) == cap(s.queue) {
+					s.queue = slices.Delete(s.queue, 0, 1)
+				}
+				queue := append(s.queue, in)
+				return []outbox{{queue, false}, {queue, true}}
+			},
+		}
+		expectVerdict(t, verdictOf(t, m, inRound(0, 1, 0), inRound(1, 0, 3)), "consistent")
+	}
+}
+
+func TestDebugLetsAReadCloneItsState(t *testing.T) {
+	m := pinyon.Model[[]int, int, int]{
+		Init: func() []int { return make([]int, 0, 8) },
+		Apply: func(s []int, in int) ([]int, int, bool) {
+			s = slices.Clone(s)
+			if in != 0 {
+				s = append(s, in)
+			}
+			return s, len(s), true
+		},
+		ReadOnly: func(in int, _ *int) bool { return in == 0 },
+	}
+	h := &history.Of[int, int]{Ops: []history.Op[int, int]{inRound(0, 0, 0), inRound(1, 7, 1), inRound(2, 0, 1)}}
+	if _, err := pinyon.Check(t.Context(), h, m, pinyon.Options{Debug: true}); err != nil {
+		t.Error(err)
+	}
+}
