@@ -63,10 +63,11 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 
 	done := make(chan int, len(parts)) // receives the index of each partition that has ended
 	errs := make([]error, len(parts))
+	var initial initialWatch
 	startConcurrently(len(parts), func(i int) {
 		errs[i] = errGoexit // stays if decide never returns
 		defer func() { done <- i }()
-		errs[i] = parts[i].decide(b.Fork(), &m, verbose)
+		errs[i] = parts[i].decide(b.Fork(), &m, &initial, verbose)
 	})
 	worst := spec.Consistent
 	for left := len(parts); left > 0 && (verbose || worst != spec.Violation); left-- {
@@ -81,6 +82,8 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 		}
 	}
 	switch {
+	case !initial.isIntact():
+		panicf("%v", errSharedInitialState)
 	case worst == spec.Consistent:
 		m.confirmPass(parts)
 		return Ok
@@ -135,13 +138,14 @@ func validateModel(m Model) {
 }
 
 // decide sets p.result and, for a verbose check, p.longest. An error means that the model failed.
-func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) {
+func (p *partition) decide(b budget.Budget, m *Model, initial *initialWatch, verbose bool) (err error) {
 	defer p.recoverModelPanic(&err)
-	initial := m.watchInitialState()
+	first := m.ownInitialState()
+	initial.begin(m, first)
 	var try *firstTry
 	if m.Order == nil && !m.limits(*p) {
-		try = p.firstTry(b, m, initial.forSearch)
-		if !p.firstTryStands(b.Context(), m, &try.trail, initial) {
+		try = p.firstTry(b, m, first)
+		if !p.firstTryStands(b.Context(), m, &try.trail) {
 			try.recycle()
 			try = nil
 		} else if p.isDecidedByFirstTry(m, verbose) {

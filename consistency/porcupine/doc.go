@@ -26,8 +26,9 @@
 //     would meet is passed on, with the operation that caused it.
 //   - A Step that modifies its state, as append can, gives a wrong verdict in Porcupine. Here the check
 //     starts again, with a deep copy of the state for each step. It panics if it finds that copies do not
-//     help, as when Init returns the same pointer each time. To notice such a Step, a model whose
-//     states have slices, maps or pointers is called again for the order or the violation that was found.
+//     help, as when Init returns the same pointer each time. A cache or a counter that a state points to
+//     is part of that state. To notice such a Step, a model whose states have slices, maps or pointers
+//     is called again for the order or the violation that was found.
 //   - Porcupine's own search goes first, and then takes turns with Pinyon's. Where only a full
 //     search shows a violation, that can take two to four times as long as with Porcupine.
 //   - An operation that returns after all calls is assumed to have timed out, which speeds up the

@@ -73,6 +73,7 @@ type trail struct {
 	stepsSets    bool
 	stepped      int32 // a step has been taken from each depth below this
 	hasRetreated bool  // some state has been used for a second step
+	hasBranched  bool  // some set has had several members
 }
 
 func (t *trail) start(ctx context.Context, m *Model, initial any, ops []Operation) {
@@ -93,7 +94,9 @@ func (t *trail) Step(depth, op int32) (isLegal, isUnchanged bool) {
 	if isLegal {
 		t.live = append(t.live[:depth+1], next)
 		t.mostLive = max(t.mostLive, len(t.live))
-		t.noteParts(next)
+		if t.stepsSets || reflect.TypeOf(next) != t.lastType {
+			t.noteParts(next)
+		}
 	}
 	return isLegal, false
 }
@@ -105,6 +108,7 @@ func (t *trail) noteParts(state any) {
 		return
 	}
 	members, _ := state.([]any)
+	t.hasBranched = t.hasBranched || len(members) > 1
 	for _, member := range members {
 		t.noteType(reflect.TypeOf(member))
 	}

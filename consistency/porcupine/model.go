@@ -77,7 +77,11 @@ type Model struct {
 // step calls StepContext or Step. If ctx is done, the model may have given up early and its result means
 // nothing. step then panics with spec.ErrInterrupted, which the engine recovers to end the search.
 func (m *Model) step(ctx context.Context, state, in, out any) (ok bool, next any) {
-	ok, next = m.protectedStep(ctx, state, in, out)
+	if m.protection == nil && m.StepContext == nil { // the usual case, in which two more calls cost as much as a simple step
+		ok, next = m.Step(state, in, out)
+	} else {
+		ok, next = m.protectedStep(ctx, state, in, out)
+	}
 	if ctx.Err() != nil {
 		panic(spec.ErrInterrupted)
 	}

@@ -7,6 +7,7 @@ package porcupine
 //
 //  1. The first try calls the model as Porcupine does. Its result stands if no state can have been damaged. A pass also
 //     stands if the model accepts the order once more from the start, since that replay returns to no state.
+//     Neither holds for a NondeterministicModel whose states have pointers, since one step serves several states.
 //  2. Every step is watched: its state is compared before and after.
 //  3. Every step gets a deep copy of its state. This is the last resort, because a model may tell a pointer from its copy.
 
@@ -15,6 +16,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"sync"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
@@ -34,8 +36,9 @@ const (
 )
 
 var (
-	errSharedInitialState = errors.New(modifiesState + ", and Init returns the same memory each time" + copyAdvice)
-	errCopyDiffers        = errors.New(modifiesState + ", and gives other results on a copy of it" + copyAdvice)
+	errSharedInitialState = errors.New(modifiesState + ", and Init returns the same memory each time" + copyAdvice +
+		", and keep caches and counters out of the state")
+	errCopyDiffers = errors.New(modifiesState + ", and gives other results on a copy of it" + copyAdvice)
 )
 
 // A protection keeps the states of a model intact, or notices that they are not.
@@ -134,23 +137,29 @@ func protectionForReports(parts []partition) *protection {
 	}}
 }
 
-// An initialState is the first state of a partition's search. A later search or replay calls Init again, which is of no
-// use if Init returns memory that the first search has modified.
-type initialState struct {
-	forSearch any
-	// untouched is another result of Init, which no step gets, and fingerprint is its first one. They are set only if the
-	// state has pointers.
+// An initialWatch notices that a step has modified memory that Init returns each time. Every search or replay calls Init
+// again, and would then start from a damaged state. All partitions share one watch, since that memory may be large.
+type initialWatch struct {
+	once sync.Once
+	// untouched is a result of Init that no step gets, and fingerprint is its first one. They are set only if the state has
+	// pointers.
 	untouched   any
 	fingerprint uint64
 }
 
-func (m *Model) watchInitialState() initialState {
-	s := initialState{forSearch: m.ownInitialState()}
-	if m.partsOf(s.forSearch)&govalue.Pointers != 0 {
-		s.untouched = m.Init()
-		s.fingerprint = govalue.Fingerprint(s.untouched)
-	}
-	return s
+// begin must be called before the first step of a partition, with its initial state.
+func (w *initialWatch) begin(m *Model, state any) {
+	w.once.Do(func() {
+		if m.partsOf(state)&govalue.Pointers != 0 {
+			w.untouched = m.Init()
+			w.fingerprint = govalue.Fingerprint(w.untouched)
+		}
+	})
+}
+
+// isIntact reports whether Init still returns the initial state.
+func (w *initialWatch) isIntact() bool {
+	return w.untouched == nil || govalue.Fingerprint(w.untouched) == w.fingerprint
 }
 
 // ownInitialState returns the initial state, as a copy if no model can tell that from the original.
@@ -165,21 +174,21 @@ func (m *Model) ownInitialState() any {
 	return state
 }
 
-// isIntact reports whether Init still returns the initial state.
-func (s initialState) isIntact() bool { return govalue.Fingerprint(s.untouched) == s.fingerprint }
-
 // longSearch is the number of states beyond which a search is too costly to repeat for a plain breach of Porcupine's rule.
 const longSearch = 10_000
 
 // firstTryStands reports whether p.result can be trusted, which a search without protection has found on t.
-func (p *partition) firstTryStands(ctx context.Context, m *Model, t *trail, initial initialState) bool {
+func (p *partition) firstTryStands(ctx context.Context, m *Model, t *trail) bool {
 	switch {
-	case t.parts&references == 0, !t.hasRetreated:
+	case t.parts&references == 0:
 		return true
 	case p.result.Kind == spec.Unknown && ctx.Err() != nil: // there is no verdict, and no time for another search
 		return true
-	case !initial.isIntact():
+	case t.hasBranched && t.parts&govalue.Pointers != 0:
+		// The step of one member may have damaged another, and a replay would do the same.
 		return false
+	case !t.hasRetreated:
+		return true
 	case p.result.Kind == spec.Consistent:
 		return p.replay(ctx, m, p.result.Witness) == len(p.ops)
 	case t.parts&(govalue.Slices|govalue.Pointers) == 0 && p.result.States > longSearch:
@@ -211,11 +220,8 @@ func (p *partition) replay(ctx context.Context, m *Model, order []int32) (legal 
 // decideWithProtection decides p with watched steps, and again with copies if a step modifies its state. try is a first
 // try that may be continued, or nil.
 func (p *partition) decideWithProtection(
-	b budget.Budget, m *Model, initial initialState, try *firstTry, verbose bool,
+	b budget.Budget, m *Model, initial *initialWatch, try *firstTry, verbose bool,
 ) error {
-	if try == nil && !initial.isIntact() {
-		return errSharedInitialState
-	}
 	undecided := *p
 	watched := m.protectedBy(&protection{watcher: new(govalue.Watcher)})
 	watched.Init = m.ownInitialState

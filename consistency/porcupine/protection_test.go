@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -139,5 +140,61 @@ func TestModificationsThatCopiesCannotMend(t *testing.T) {
 			}()
 			CheckOperations(c.model, []Operation{during(0, c.first, nil), during(1, 1, 3), during(1, 2, 2)})
 		}()
+	}
+}
+
+func TestMembersOfASetDoNotDamageEachOther(t *testing.T) {
+	// An append may be lost. The members [1] and [1 2] share an array, so appending 3 to the first overwrites the 2.
+	log := NondeterministicModel{
+		Init:  func() []any { return []any{new(make([]int, 0, 4))} },
+		Equal: func(a, b any) bool { return slices.Equal(*a.(*[]int), *b.(*[]int)) },
+		Step: func(state, input, output any) []any {
+			entries := *state.(*[]int)
+			if output == nil {
+				return []any{state, new(append(entries, input.(int)))}
+			}
+			if slices.Equal(entries, output.([]int)) {
+				return []any{state}
+			}
+			return nil
+		},
+	}
+	for _, read := range [][]int{{1, 2, 3}, {1, 3}, {2}, {3, 3}} {
+		ops := []Operation{during(0, 1, nil), during(1, 2, nil), during(2, 3, nil), during(3, "read", read)}
+		if got := CheckOperations(log.ToModel(), ops); got == slices.Equal(read, []int{3, 3}) {
+			t.Errorf("a read of %v: linearizable is %v", read, got)
+		}
+	}
+}
+
+// alone puts each operation into a partition of its own.
+func alone(history []Operation) [][]Operation { return slices.Collect(slices.Chunk(history, 1)) }
+
+func TestPartitionsThatShareAModifiedStateGiveNoVerdict(t *testing.T) {
+	var sum atomic.Int64
+	shared := Model{
+		Partition: alone,
+		Init:      func() any { return &sum },
+		Step:      func(state, _, output any) (bool, any) { return int(state.(*atomic.Int64).Add(1)) == output, state },
+	}
+	defer func() {
+		if got := fmt.Sprint(recover()); !strings.Contains(got, "Init returns the same memory each time") {
+			t.Errorf("got the panic %q", got)
+		}
+	}()
+	CheckOperations(shared, []Operation{during(0, nil, 1), during(0, nil, 1)})
+}
+
+func TestInitialStateIsWatchedOnceForAllPartitions(t *testing.T) {
+	var calls atomic.Int64
+	m := total
+	m.Partition = alone
+	m.Init = func() any {
+		calls.Add(1)
+		return new(0)
+	}
+	const partitions = 50
+	if !CheckOperations(m, slices.Repeat([]Operation{during(0, 1, 1)}, partitions)) || calls.Load() > partitions+1 {
+		t.Errorf("the history fails, or %d calls of Init are too many", calls.Load())
 	}
 }

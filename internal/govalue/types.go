@@ -62,7 +62,8 @@ func PartsOf[T any]() Parts { return infoOf(reflect.TypeFor[T]()).parts }
 
 // PartsOfType is PartsOf for the type t, which may be nil.
 func PartsOfType(t reflect.Type) Parts {
-	if t == nil {
+	// The kinds before Float32 are the booleans and the integers. A short check is over sooner without the table of infoOf.
+	if t == nil || t.Kind() < reflect.Float32 || t.Kind() == reflect.String {
 		return 0
 	}
 	return infoOf(t).parts

@@ -54,9 +54,15 @@
 
 - rule: "Drop-in: a violation among states that share memory is confirmed with watched steps."
   file: protection.go
-  old: 't.parts&references == 0, !t.hasRetreated:'
-  new: 't.parts&references == 0, !t.hasRetreated, p.result.Kind == spec.Violation:'
+  old: 'case !t.hasRetreated:'
+  new: 'case !t.hasRetreated, p.result.Kind == spec.Violation:'
   test: TestAppendingModel
+
+- rule: "Drop-in: the steps of a set whose members have pointers are watched."
+  file: protection.go
+  old: 'case t.hasBranched && t.parts&govalue.Pointers != 0:'
+  new: 'case false:'
+  test: TestMembersOfASetDoNotDamageEachOther
 
 - rule: "Drop-in: a pass among states that share memory is replayed."
   file: protection.go
@@ -78,7 +84,7 @@
 
 - rule: "Drop-in: no search starts from an initial state that a step has modified."
   file: protection.go
-  old: 'govalue.Fingerprint(s.untouched) == s.fingerprint'
+  old: 'govalue.Fingerprint(w.untouched) == w.fingerprint'
   new: 'true'
   test: TestModificationsThatCopiesCannotMend
 
