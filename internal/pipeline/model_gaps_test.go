@@ -45,6 +45,7 @@ func TestAnalysisGivesNoPassForWhatItCannotCheck(t *testing.T) {
 		{"stream", sent + `1 subscribe ["k"] -; 1 poll - [[0,"a"],[1,"b"]]`, ""},
 		{"stream", sent + `1 poll 1 [[1,"b"]]`, ""},
 		{"stream", sent + `0 send "c" 2; 1 poll 1 [[1,"b"]]`, "may be lost or only unread"},
+		{"stream", sent + `1 subscribe ["k"] -; 1 poll - [[0,"a"]]; 1 poll - []; 2 poll 2 []`, "may be lost or only unread"},
 		{"at-least-once-queue", delivered + `1 dequeue - null`, "got neither ack nor nack"},
 		{"at-least-once-queue", delivered + `1 ack 2 -; 1 dequeue - null`, ""},
 		{"at-least-once-queue", delivered + `1 drain - [2]`, ""},

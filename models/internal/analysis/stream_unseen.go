@@ -14,6 +14,7 @@ package analysis
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sort"
 
@@ -239,11 +240,16 @@ func (s *streams) checkUnseen(p *partition, withoutOffset []*unreceived) (unchec
 }
 
 // findingsOfUnread describes the records that checkUnseen could not check. They may be lost, so they make a pass
-// vacuous. The exception is a record that a consumer skipped on purpose, by asking for a later offset.
+// vacuous. The exception is a record that every consumer skipped on purpose, by asking for a later offset.
 func (p *partition) findingsOfUnread(sends []observation) []Finding {
-	var skippedBelow int64
+	askedFor := map[int]int64{} // by process, the greatest offset at which it began to read
 	for _, run := range p.runs {
-		skippedBelow = max(skippedBelow, run.from)
+		process := p.h.Process(run.op)
+		askedFor[process] = max(askedFor[process], run.from)
+	}
+	var skippedBelow int64
+	if len(askedFor) > 0 {
+		skippedBelow = slices.Min(slices.Collect(maps.Values(askedFor)))
 	}
 	expected := algo.Filter(sends, func(send observation) bool {
 		return send.offset == noOffset || send.offset >= skippedBelow
