@@ -309,9 +309,12 @@ func etcdAnswers() map[string]decode.Shape {
 		}
 		return history.Absent
 	})
+	found := answer([]decode.Field{kvs, number("count"), revision, acknowledged, kept("more")},
+		"deleted", "results", "prev_kv", "prev_kvs")
+	// A client may answer null if it found nothing. So that is an answer without fields; see etcd_omitted.go.
+	withoutFields := decode.Null.Means(history.ParseLabel("{}")).Unlisted()
 	return map[string]decode.Shape{
-		"range": answer([]decode.Field{kvs, number("count"), revision, acknowledged, kept("more")},
-			"deleted", "results", "prev_kv", "prev_kvs").
+		"range": decode.OneOf(withoutFields, found).Called(found.Form()).
 			Noting("kvs is a list of {key, value, mod_revision, create_revision, version}"),
 		"delete": decode.OneOf(countOfRange, counted, deleted).Called(deleted.Form() + ", or only the number deleted"),
 		"txn": answer([]decode.Field{

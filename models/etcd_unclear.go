@@ -109,8 +109,8 @@ func refuseExpiringLeases(h *history.Raw, ops []decode.Decoder) error {
 		if lease != history.Absent && isUsed[lease] {
 			return h.Errorf(grants[k], "the history fails the model etcd, in which leases do not expire, but this "+
 				"lease has a ttl. For each lease that may have expired, record a pending lease-revoke that is called "+
-				"one ttl after the call of its grant, or of its last keep-alive. Then drop the ttl with --map %s",
-				mappingWithoutTTL(h, grants))
+				"one ttl after the call of its grant, or of its last successful keep-alive. Then drop the ttl with "+
+				"--map %s", mappingWithoutTTL(h, grants))
 		}
 	}
 	return nil

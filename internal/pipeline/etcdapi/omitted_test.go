@@ -21,6 +21,7 @@ func TestOmittedFieldsThatDecideTheVerdict(t *testing.T) {
 	for _, c := range []struct{ requests, lacks string }{
 		{`range {"key":"a"} {"revision":"3"}`, "count"},
 		{`range {"key":"a"} {}`, "count"},
+		{`range {"key":"a"} null`, "count"},
 		{`range {"key":"a","count_only":true} {"revision":"3"}`, "count"},
 		{`range {"key":"a","revision":2} {"revision":"3"}`, "count"},
 		{`range {"key":"a","end":"z","min_mod_revision":3} {"count":"2"}`, "kvs"},
