@@ -55,6 +55,8 @@ func TestAnalysisGivesNoPassForWhatItCannotCheck(t *testing.T) {
 		{"watch", watched + `1 events - []; 0 put "b" 3`, ""},
 		{"watch", watched + `2 watch - -; 0 put "b" 3; 2 events - [{"revision":3,"value":"b"}]; 1 events - []`, ""},
 		{"watch", watched + `0 put "b" 3; 1 events - []; 1 events - [{"revision":3,"value":"b"}]`, ""},
+		{"watch", watched + `2 watch {"prefix":""} -; 0 put "b" 3; 2 events - [{"bookmark":3}]; 1 events - []`, ""},
+		{"watch", watched + `2 watch {"prefix":"j"} -; 0 put "b" 3; 2 events - [{"bookmark":3}]; 1 events - []`, "only late"},
 		{"watch", `1 watch - -; 0 put "a" 2; 1 events - [{"type":"ADDED","revision":2}]`, "only keys and revisions"},
 	} {
 		want := pinyon.Consistent

@@ -301,24 +301,20 @@ func (w *watches) checkComplete(span recordedSpan, received map[eventID]int) boo
 // reportOverdue reports the first change for which a watcher was still waiting when the history ended: it found nothing
 // new after the write had returned, and no watcher of that key got as far. The event may be lost, or only late.
 func (w *watches) reportOverdue() {
-	var progressed []*watcher
+	reached := map[keyRange]int64{} // the greatest revision that a watcher of exactly those keys got to
 	for _, sub := range w.watchers {
 		if len(sub.events) > 0 {
-			progressed = append(progressed, sub)
+			reached[sub.keyRange] = max(reached[sub.keyRange], sub.events[len(sub.events)-1].offset)
 		}
 	}
-	reached := map[string]int64{} // by key, the greatest revision that a watcher of it got to; filled in on demand
-	isReached := func(change event) bool {
-		if _, ok := reached[change.key]; !ok {
-			reached[change.key] = 0
-			for _, sub := range progressed {
-				if sub.has(change.key) {
-					reached[change.key] = max(reached[change.key], sub.events[len(sub.events)-1].offset)
-				}
-			}
+	isUnreached := func(change event) bool {
+		revision := reached[keyRange{key: change.key}]
+		for n := range len(change.key) + 1 {
+			revision = max(revision, reached[keyRange{key: change.key[:n], prefix: true}])
 		}
-		return change.offset <= reached[change.key]
+		return revision < change.offset
 	}
+	unreached := map[keyRange][]event{} // the changes of those keys that no watcher got to, sorted by revision
 	for _, sub := range w.watchers {
 		if sub.emptyFetch == nil {
 			continue
@@ -327,11 +323,16 @@ func (w *watches) reportOverdue() {
 		if len(sub.events) > 0 {
 			from = sub.events[len(sub.events)-1].offset + 1
 		}
-		all := w.changes(sub.keyRange).known
+		all, isKnown := unreached[sub.keyRange]
+		if !isKnown {
+			all = algo.Filter(w.changes(sub.keyRange).known, isUnreached)
+			unreached[sub.keyRange] = all
+		}
+		w.budget.Check()
 		for _, change := range all[firstFrom(all, from):] {
 			// A watch that names no revision begins when it is opened.
 			isRequested := from != 0 || w.precedes(sub.op, change.op)
-			if isRequested && !isReached(change) && w.precedes(change.op, *sub.emptyFetch) {
+			if isRequested && w.precedes(change.op, *sub.emptyFetch) {
 				w.reportUnchecked("overdue event", "no watch received the last changes", change.op,
 					"no watch received %s, known from %s, and %s found nothing new. The event may be lost, or only "+
 						"late. To tell, end the test by writing once more and waiting for that event",
