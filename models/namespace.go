@@ -184,6 +184,9 @@ func (n *namespace) pageSightings(in *dirIn, out *dirOut) (saw []sighting) {
 	return saw
 }
 
+// noDirectory is the format of the refusal of an operation that took a file for a directory.
+const noDirectory = "wrong type: %s was created as a file, so it is no directory"
+
 // step performs one operation: it checks the sightings, from which the state learns, and then applies the effect.
 func (n *namespace) step(s directories, in *dirIn, out *dirOut) (directories, refusal) {
 	if out != nil && out.listedTwice != "" {
@@ -202,6 +205,8 @@ func (n *namespace) step(s directories, in *dirIn, out *dirOut) (directories, re
 		s = next
 	}
 	switch {
+	case in.alias == "rmdir" && len(in.at) > 0 && s.at(in.at).origin == originFile:
+		return s, refuse(noDirectory, n.pathText(in.at))
 	case out != nil && out.errno == "ENOTEMPTY" && n.paths != nil && len(saw) > 0 && s.at(in.toAt).entries == noEntries:
 		return s, refuse("phantom entry: %s is empty", n.pathText(in.toAt))
 	case nameReadOnly(in, out) || in.f == "rename" && slices.Equal(in.at, in.toAt):
@@ -238,6 +243,8 @@ func (n *namespace) why(s directories, f string, conflict path, sighted sighting
 	switch _, inode, exists := s.assumeExists(held); {
 	case !exists:
 		return fmt.Sprintf("phantom entry: %s does not exist", name)
+	case len(conflict) <= len(sighted.dir) && held.origin == originFile:
+		return fmt.Sprintf(noDirectory, name)
 	case len(conflict) <= len(sighted.dir):
 		return fmt.Sprintf("phantom entry: %s was renamed, so it is no directory", name)
 	case sighted.Places == allPositions && f != "readdir":

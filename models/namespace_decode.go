@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
+	"pinyon/internal/reading"
 	"pinyon/models/internal/decode"
 )
 
@@ -340,6 +341,7 @@ func (slashes slashMeaning) bindNamespace(
 			in.origin = originNew
 		}
 	}
+	markFiles(s)
 	hasPaths, nested, err := splitPaths(s, slashes)
 	if err != nil {
 		return m, err
@@ -382,6 +384,31 @@ func (slashes slashMeaning) bindNamespace(
 		return n.model(emptyStart(s.Ops, hasPaths)), nil
 	}
 	return n.model(directories{names: oldEntries}), nil
+}
+
+// markFiles gives originFile to the names that create and mknod make, if the history has operations of its own for
+// directories. Otherwise create may make both, as in ZooKeeper. If the only such operation is rmdir, that is a guess.
+func markFiles(s decodedHistory[*dirIn, dirOut]) {
+	first := func(alias string) int {
+		return slices.IndexFunc(s.Ops, func(op history.Op[*dirIn, dirOut]) bool { return op.In.alias == alias })
+	}
+	hasMkdir := first("mkdir") >= 0
+	if !hasMkdir && first("rmdir") < 0 {
+		return
+	}
+	for i := range s.Ops {
+		if in := s.Ops[i].In; in.alias == "create" || in.alias == "mknod" {
+			in.origin = originFile
+		}
+	}
+	if i := first("create"); i >= 0 && !hasMkdir {
+		f := s.Ops[i].F
+		s.Excuse.Alternatives = []reading.Alternative{{
+			Question: "whether " + f + " may make a directory, as at " + s.History.Where(i),
+			Chosen:   reading.Choice{Flag: reading.Map, Value: reading.Renaming(f, "mknod"), Text: "it makes only files"},
+			Other:    reading.Choice{Flag: reading.Map, Value: reading.Renaming(f, "mkdir"), Text: "it makes directories"},
+		}}
+	}
 }
 
 // numberNames gives a position to each name that the operations mention, in the order of directories and then of names.

@@ -78,6 +78,7 @@ const (
 	originBeforeRecording
 	// it was created together with its file, which it may share only with links
 	originNew
+	originFile      // like originNew, and it is known to be no directory
 	originDirectory // it shares its file with no other name
 )
 
@@ -169,7 +170,7 @@ func (s directories) see(seen sighting) (next directories, conflict path) {
 	}
 	at := seen.dir[0]
 	before := s.names.at(at)
-	if !before.mayBeDirectory() {
+	if !before.mayBeDirectory() || before.origin == originFile {
 		if seen.dirMayBeMissing {
 			return s, nil
 		}

@@ -98,3 +98,15 @@ func TestWrongSizeIsExplained(t *testing.T) {
 		}
 	}
 }
+
+// Without a mkdir, nothing shows that create makes only files.
+func TestCreateThatMayMakeADirectory(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"namespace"}
+{"process":0,"f":"create","in":"a","invoke":0,"return":1,"outcome":"ok"}
+{"process":0,"f":"rmdir","in":"a","invoke":2,"return":3,"outcome":"ok"}
+`
+	_, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+	if err == nil || !strings.Contains(err.Error(), "whether create may make a directory") {
+		t.Errorf("got the error %v", err)
+	}
+}

@@ -614,3 +614,9 @@
   new: ''
   test: TestAnalysisGivesNoPassForWhatItCannotCheck
   package: internal/pipeline
+
+- rule: A file cannot be removed as a directory.
+  file: namespace.go
+  old: 's.at(in.at).origin == originFile:'
+  new: 'false:'
+  test: TestPathRules
