@@ -57,9 +57,11 @@ func (r resize) then(next resize) resize {
 	return resize{floor: next.apply(r.floor), ceiling: next.apply(r.ceiling)}
 }
 
-// unsyncedResize is a change of the size that the next crash of its node, or of its client, may undo.
+// unsyncedResize is one or more changes of the size that the next crash of their node, or of their client, may undo.
 type unsyncedResize struct {
-	resize
+	resize // the effect if all of them survive
+	// If only some survive, they may lower the size to reach.least, or raise it to reach.most.
+	reach sizeRange
 	node  string
 	crash *crash
 }
@@ -78,9 +80,9 @@ func newFileSize(durable sizeRange, unsynced []unsyncedResize) fileSize {
 	s := fileSize{least: durable.least, mostBelowEnd: noEnd - durable.most}
 	possible := durable
 	for _, change := range unsynced {
-		if possible.least < change.floor.most || change.ceiling.least < possible.most {
+		if possible.least < change.reach.most || change.reach.least < possible.most {
 			s.unsynced = s.unsynced.push(change)
-			possible = possible.joined(change.apply(possible))
+			possible = possible.joined(change.reach)
 		}
 	}
 	return s
@@ -94,31 +96,33 @@ func (s fileSize) withDurable(r resize) fileSize {
 	unsynced := s.unsynced.Slice()
 	for i := range unsynced {
 		unsynced[i].resize = unsynced[i].then(r)
+		unsynced[i].reach = r.apply(unsynced[i].reach)
 	}
 	return newFileSize(r.apply(s.durable()), unsynced)
 }
 
 // after returns s after a write, a truncation or a fallocate.
 func (s fileSize) after(in *extentIn) fileSize {
-	change := unsyncedResize{resize: resizeOf(in), node: in.node, crash: in.crash}
+	r := resizeOf(in)
 	if in.crash == nil || in.f == "fallocate" {
-		return s.withDurable(change.resize)
+		return s.withDurable(r)
 	}
+	reach := sizeRange{least: r.ceiling.least, most: r.floor.most}
+	// Adjacent changes with one crash are merged, so that the list stays short. The order of the writes since the last
+	// truncation does not matter, so a write is adjacent to all of them, and to that truncation. They are also sorted,
+	// so that the search does not tell their orders apart.
 	unsynced := s.unsynced.Slice()
-	if in.f == "truncate" {
-		return newFileSize(s.durable(), append(unsynced, change))
-	}
-	// The order of the writes since the last truncation does not matter. They are merged by crash and sorted, so that
-	// the list stays short, and the search does not tell their orders apart.
 	firstWrite := len(unsynced)
-	for firstWrite > 0 && unsynced[firstWrite-1].ceiling.least == noEnd {
+	for in.f == "write" && firstWrite > 0 && unsynced[firstWrite-1].ceiling.least == noEnd {
 		firstWrite--
 	}
+	adjacent := unsynced[max(0, firstWrite-1):]
 	sharesCrash := func(other unsyncedResize) bool { return other.node == in.node && other.crash == in.crash }
-	if i := slices.IndexFunc(unsynced[firstWrite:], sharesCrash); i >= 0 {
-		unsynced[firstWrite+i].resize = unsynced[firstWrite+i].then(change.resize)
+	if i := slices.IndexFunc(adjacent, sharesCrash); i >= 0 {
+		adjacent[i].resize = adjacent[i].then(r)
+		adjacent[i].reach = adjacent[i].reach.joined(reach)
 	} else {
-		unsynced = append(unsynced, change)
+		unsynced = append(unsynced, unsyncedResize{resize: r, reach: reach, node: in.node, crash: in.crash})
 	}
 	algo.SortStableFunc(unsynced[firstWrite:], func(a, b unsyncedResize) int {
 		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.crash.at, b.crash.at))
@@ -145,7 +149,7 @@ func (s fileSize) read(read *byteRun) (fileSize, refusal) {
 	possible := s.durable()
 	for _, change := range s.unsynced.Slice() {
 		if read.operation.mayMiss(change.node, change.crash) {
-			possible = possible.joined(change.apply(possible))
+			possible = possible.joined(change.reach)
 		} else {
 			possible = change.apply(possible)
 		}

@@ -68,6 +68,7 @@ var objectRules = map[string][][3]string{
 		{"a synced size is lost", `n2 truncate 0; n1 truncate 2; n1 fsync; n1 crash; n2 read =""`, "wrong size"},
 		{"the size was synced by another node", `n2 truncate 0; n1 truncate 2; n2 fsync; n1 crash; n2 read =""`, ""},
 		{"one of two sizes is synced", `n3 truncate 0; n1 write [4,[0]]; n2 write [8,[0]]; n1 fsync; n1 crash; n2 crash; n3 read [0,4] =""`, "wrong size"},
+		{"only the first of two sizes survives", `n2 truncate 2; n1 truncate 0; n1 truncate 2; n1 crash; n2 read =""`, ""},
 		{"a lost size comes back", `n2 truncate 0; n1 truncate 2; n1 crash; n2 read =""; n2 read =[0,0]`, "wrong size"},
 		{"bytes never touched", `n1 write [0,"ab"]; n2 read [1,3] ="bxy"`, ""},
 		{"fallocate forgets", `n1 write [0,"abcd"]; n1 fallocate [1,2]; n2 read 0 ="axyd"`, ""},
@@ -333,6 +334,14 @@ func TestLateViolationIsCheap(t *testing.T) {
 func TestFirstReadNeedNotBeInitial(t *testing.T) {
 	h := objectHistory(`n1 unknown; n1 read =1; n2 read =2; n3 write 1`)
 	if _, _, v := checkObject(t, objectModel("register"), h, "sequential"); v.Kind != spec.Consistent {
+		t.Errorf("got %v", v.Kind)
+	}
+}
+
+// The state must not grow with each change of the size that a crash may undo.
+func TestManyUnsyncedSizes(t *testing.T) {
+	h := objectHistory(strings.Repeat(`n1 truncate 1; n1 write [0,"ab"]; `, 5000) + `n1 crash; n2 read ="ab"`)
+	if _, _, v := checkObject(t, objectModel("extent"), h, "linearizable"); v.Kind != spec.Consistent {
 		t.Errorf("got %v", v.Kind)
 	}
 }
