@@ -91,7 +91,7 @@ func isGreatestInteger(column *history.Column, op int32) bool {
 
 // timestampMarkerTest returns the test for markers among the timestamps of transactions. In a log, -1 and 0 may mean
 // "before the first entry", but no timestamp is negative. 0 is a timestamp only if the store counts from there, and even
-// then no transaction that starts later can commit at 0.
+// then no transaction that starts later can commit at 0. In a pending transaction, 0 may be a field that was never set.
 func timestampMarkerTest(v *history.View, commit, start *history.Column) func(*history.Column, int32) bool {
 	hasEarly := false // some timestamp is just above 0
 	hasLate := false
@@ -114,6 +114,6 @@ func timestampMarkerTest(v *history.View, commit, start *history.Column) func(*h
 		}
 		started, _ := start.Int(op)
 		meansAbsentKey := v.Read != nil && v.Read[op] && v.Effect(op).OnCells == nil // as clients record it for a single key
-		return n < 0 || !countsFromZero && !meansAbsentKey || column == commit && started > 0
+		return n < 0 || !countsFromZero && !meansAbsentKey || column == commit && started > 0 || v.Info[op]
 	}
 }
