@@ -18,9 +18,9 @@ var (
 	// userInURL matches the user part of a URL, from the end of the scheme to the "@". The group is the user.
 	userInURL = lazyregexp.New(`://([^\s"/?:]*)(?::[^\s"]*)?@`)
 	// userWithoutScheme matches a user and a password, up to the "@". The group that takes part is the password, which
-	// follows a colon or, as Oracle writes it, a slash.
+	// follows a colon or, as Oracle writes it, a slash. Oracle's may stand in quotes.
 	userWithoutScheme = lazyregexp.New(`(?:^|[` + beforeUser + `])` +
-		`(?:[^/:` + beforeUser + `]*:([^\s"]+)|[\w$#-]+/([^\s"/]+))@`)
+		`(?:[^/:` + beforeUser + `]*:([^\s"]+)|[\w$#-]+/([^\s"/]+|\\*"[^"]+"))@`)
 )
 
 // A userPart is what stands before an "@".
@@ -68,17 +68,31 @@ func Node(name string) string {
 	if !MayBeAddress(name) {
 		return name
 	}
-	secrets := findCredentials(name)
-	for _, part := range findUserParts(name) {
-		isToken := part.password.in(name) == "" && looksLikeKey(part.whole.in(name))
-		if isToken {
+	return maskNamed(mask(name, findUnescaped(name, findInAddress)))
+}
+
+// findInAddress returns the secrets of a text that is one address. Unlike in a sentence, no space or quotation mark can
+// end a URL there, and parameters need no scheme before them.
+func findInAddress(address string) []match {
+	if strings.Contains(address, "://") {
+		address = strings.NewReplacer(" ", "_", `"`, "_", "'", "_").Replace(address)
+	}
+	secrets := findPasswords(address)
+	for _, at := range credentialInURL().FindAllStringSubmatchIndex(address, -1) {
+		if start, end := groupOf(at); !shellVariable().MatchString(address[start:end]) {
+			secrets = append(secrets, match{start: start, end: end})
+		}
+	}
+	for _, part := range findUserParts(address) {
+		user, _, _ := strings.Cut(part.whole.in(address), ":")
+		if looksLikeKey(user) { // as in https://TOKEN:x-oauth-basic@host
 			secrets = append(secrets, part.whole)
 		}
 	}
-	return maskNamed(mask(name, secrets))
+	return secrets
 }
 
 // MayBeAddress reports whether Node could change a name. It is cheap enough to run for each operation of a history.
 func MayBeAddress(name string) bool {
-	return strings.Contains(name, "@") || strings.Contains(name, "=")
+	return strings.Contains(name, "@") || strings.Contains(name, "=") || strings.Contains(name, "%")
 }

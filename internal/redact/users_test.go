@@ -24,6 +24,9 @@ func TestEveryFilterHidesThePasswordBeforeAnAt(t *testing.T) {
 			}
 		}
 	}
+	if got := Recorded(`no login as scott/"a@b c"@orcl`); got != "no login as scott/***@orcl" {
+		t.Errorf("got %s", got)
+	}
 	if got := Own("sqlplus scott/tiger@orcl"); got != "sqlplus scott/***@orcl" {
 		t.Errorf("got %s", got)
 	}
@@ -53,6 +56,10 @@ func TestNodesKeepWhatTellsThemApart(t *testing.T) {
 		"https://Zq8vT3mKxW5aa77@h":       "https://***@h",
 		"http://h/?replica=2&token=word":  "http://h/?replica=2&token=***",
 		"host=db password=word port=5433": "host=db password=*** port=5433",
+		"db?replica=2&password=word":      "db?replica=2&password=***",
+		`pg://app:a "b@db`:                "pg://app:***@db",
+		"pg%3A%2F%2Fapp%3Aword%40db":      "pg%3A%2F%2Fapp%3A***%40db",
+		"https://Zq8vT3mKxW5aa77:x@h":     "https://***@h",
 	} {
 		if got := Node(recorded); got != want {
 			t.Errorf("%s became %s, want %s", recorded, got, want)

@@ -43,6 +43,6 @@
 
 - rule: The name of a node keeps a user that is no token, since it may tell two nodes apart.
   file: users.go
-  old: ' && looksLikeKey(part.whole.in(name))'
-  new: ''
+  old: 'if looksLikeKey(user) {'
+  new: 'if user != "" {'
   test: TestNodesKeepWhatTellsThemApart
