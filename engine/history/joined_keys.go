@@ -33,3 +33,21 @@ func (v *View) KeysOf(i int32) []int32 {
 }
 
 var onlyKey = []int32{0}
+
+// ByKeyWithinObject returns the operations of each key. An operation is in one list for each of its KeysOf.
+func (v *View) ByKeyWithinObject() (lists [][]int32) {
+	type keyOfObject struct{ object, key int32 }
+	indexes := map[keyOfObject]int{}
+	for op := range int32(v.N) {
+		for _, key := range v.KeysOf(op) {
+			index, isKnown := indexes[keyOfObject{v.Key[op], key}]
+			if !isKnown {
+				index = len(lists)
+				indexes[keyOfObject{v.Key[op], key}] = index
+				lists = append(lists, nil)
+			}
+			lists[index] = append(lists[index], op)
+		}
+	}
+	return lists
+}

@@ -8,7 +8,7 @@ import (
 )
 
 // Free says which operations may return anything: at the level safe the reads
-// that overlap a write of their key, which is to say that neither comes before
+// that overlap a write of one of their keys, which is to say that neither comes before
 // the other. nil: none. An unanswered operation that would be a read whatever
 // its answer is no write.
 func (d Definition) Free(v *history.View) []bool {
@@ -17,7 +17,7 @@ func (d Definition) Free(v *history.View) []bool {
 	}
 	free := make([]bool, v.N)
 	widest := widestError(v)
-	for _, ops := range v.Keys() {
+	for _, ops := range v.ByKeyWithinObject() {
 		var writes []int32
 		for _, x := range ops {
 			if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) {
@@ -33,7 +33,7 @@ func (d Definition) Free(v *history.View) []bool {
 			}
 		}
 		for _, r := range ops {
-			free[r] = v.Read[r] && overlapsOne(v, r, writes, latest, widest)
+			free[r] = free[r] || v.Read[r] && overlapsOne(v, r, writes, latest, widest)
 		}
 	}
 	return free

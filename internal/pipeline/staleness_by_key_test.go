@@ -204,6 +204,33 @@ func TestStalenessIsCountedByKey(t *testing.T) {
 	}
 }
 
+func TestSafeAppliesToEachKey(t *testing.T) {
+	write := func(key, call, ret int) keyedTxn {
+		return keyedTxn{keys: []int{key}, values: []int{1}, writes: true, call: call, ret: ret}
+	}
+	read := func(keys, values []int) keyedTxn { return keyedTxn{keys: keys, values: values, call: 40, ret: 50} }
+	for name, c := range map[string]struct {
+		txns []keyedTxn
+		want spec.Kind
+	}{
+		"garbage during a write of another key": {[]keyedTxn{write(0, 0, 10), write(1, 20, 60), read([]int{0}, []int{7})}, spec.Violation},
+		"garbage during a write of its key":     {[]keyedTxn{write(0, 0, 10), write(1, 20, 60), read([]int{1}, []int{7})}, spec.Consistent},
+		"a missed write of its key":             {[]keyedTxn{write(0, 0, 10), write(1, 20, 60), read([]int{0}, []int{0})}, spec.Violation},
+	} {
+		txns := append(c.txns, keyedTxn{keys: []int{0}, values: []int{1}, call: 100, ret: 110})
+		for variant, engine := range []string{"", "brute", ""} {
+			path := savedAs(t, "h.jsonl", textOfTxns(txns, []int{0, 0, 60}[variant]))
+			r, err := checkFileAllowing(t.Context(), path, pinyon.Options{Level: "safe", Engine: engine})
+			if err != nil || r.Kind != c.want {
+				t.Fatalf("%s, variant %d: got %v, %v", name, variant, r, err)
+			}
+			if v := verifyChangedProof(t, path, r, nil); v.Answer == verify.Refused {
+				t.Errorf("%s, variant %d: the proof gets %+v", name, variant, v)
+			}
+		}
+	}
+}
+
 func TestWritesOfOtherKeysDoNotAgeARead(t *testing.T) {
 	write := func(key, call, ret int) keyedTxn {
 		return keyedTxn{keys: []int{key}, values: []int{1}, writes: true, call: call, ret: ret}

@@ -135,18 +135,17 @@ func (f *freeRegister) Replay(line []int32) int {
 	return len(line)
 }
 
-// readsOverlappingWrites finds the reads that overlap a write of their key: those for
+// readsOverlappingWrites finds the reads that overlap a write of one of their keys: those for
 // which some write is neither before nor after them in real time.
 func readsOverlappingWrites(v *history.View) []bool {
 	free := make([]bool, v.N)
 	sources := order.RealTime(v, order.Span{})
-	// v is often one key of many, and v.Keys would have a list for each of the others too.
-	for _, ops := range algo.GroupBy(v.Positions(), func(x int32) int32 { return v.Key[x] }) {
+	for _, ops := range v.ByKeyWithinObject() {
 		// An unanswered read writes nothing.
 		writes := algo.Filter(ops, func(x int32) bool { return !v.Read[x] && (v.Idle == nil || !v.Idle[x]) })
 		count := countApart(sources, writes)
 		for _, x := range ops {
-			free[x] = v.Read[x] && count(x) < len(writes)
+			free[x] = free[x] || v.Read[x] && count(x) < len(writes)
 		}
 	}
 	return free

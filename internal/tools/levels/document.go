@@ -106,9 +106,12 @@ does at 'cosmos-tla2022', and at the isolation levels without one snapshot, such
 A transaction, a 'bank', the model 'etcd', 'kv' with scans, and 'namespace' with renames make one object of several keys.
 A read sees one state of that whole object, but it misses only the writes of the keys that it read. A scan reads every key in its range.
 A bound in versions holds for each of those keys separately. So a read of x and y that misses one write of x, one of y and five of z is one version behind.
-That applies to 'max-staleness', 'regular' and 'regular-sequential', and to the 'k' of 'bounded-staleness', 'k-linearizability', 'prefix-staleness' and 'cosmos-docs'.
+That applies to 'max-staleness', 'safe', 'regular' and 'regular-sequential', and to the 'k' of 'bounded-staleness', 'k-linearizability', 'prefix-staleness' and 'cosmos-docs'.
 
-The session guarantees that go with a bound treat the whole object as one key, and so does a pending write that has expired.
+At 'safe', a read that overlaps a write of one of its keys may return anything for all of them.
+
+The session guarantees that go with a bound treat the whole object as one key. With '+read-your-writes', a read of y must see a state that has an earlier write of x by the same client.
+So if your store keeps these guarantees only for each key, check the bound alone. A pending write that has expired also precedes the reads of every key.
 A read of a 'bank' or a refused transfer reads all accounts, and revoking a lease of 'etcd' writes all keys.
 
 # Keys on demand

@@ -63,8 +63,8 @@
 
 - rule: A read that overlaps a write is free at safe, and only such.
   file: guarantees.go
-  old: 'free[x] = v.Read[x] && count(x) < len(writes)'
-  new: 'free[x] = v.Read[x] && count(x) >= 0'
+  old: 'v.Read[x] && count(x) < len(writes)'
+  new: 'v.Read[x] && count(x) >= 0'
   test: TestOrdersEqualTwin
   package: consistency
 
