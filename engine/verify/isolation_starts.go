@@ -5,6 +5,7 @@ package verify
 //
 //   - The snapshot has the commits up to that timestamp, and no later ones. So a later start has all that an earlier one
 //     has, and equal starts have the same.
+//   - It lacks the transaction itself, if that writes. One that only reads changes no state, and may be in it.
 //   - It gives every read of the transaction its result.
 //   - At the levels that are defined by a snapshot, it is that snapshot. It then has the transactions that the level puts
 //     before this one, and under snapshot isolation also the earlier writers of the cells that this one writes.
@@ -76,7 +77,9 @@ func (e *execution) startsFit() bool {
 		longest := allowed
 		for _, x := range txns {
 			length = e.withRequiredCommits(x, length)
-			longest = min(longest, e.place[x])
+			if len(e.committed[x].updates) > 0 {
+				longest = min(longest, e.place[x])
+			}
 		}
 		for length <= longest && !e.allReadFrom(txns, length) {
 			length++

@@ -298,7 +298,7 @@ func TestStartTimestampsAgreeWithAllOrders(t *testing.T) {
 
 // stampedLine returns a completed transaction that runs from the time at for 10 ns. Its reads have their results.
 func stampedLine(process, at int, steps, hints string) string {
-	asked := regexp.MustCompile(`\["r",("\w+"),[^\]]*\]`).ReplaceAllString(steps, `["r",$1,null]`)
+	asked := regexp.MustCompile(`\["r",("?\w+"?),(?:\[[^\]]*\]|[^\]]*)\]`).ReplaceAllString(steps, `["r",$1,null]`)
 	return fmt.Sprintf(`{"process":%d,"f":"txn","in":[%s],"out":[%s],"invoke":%d,"return":%d,"outcome":"ok","hints":{%s}}`+"\n",
 		process, asked, steps, at, at+10, hints)
 }
@@ -315,7 +315,18 @@ func TestLevelAppliesToSnapshotAtStart(t *testing.T) {
 	blind := overlap("rw-register", `["w","x",1]`, `["w","x",2]`)
 	behindSession := headerOf("rw-register") + stampedLine(0, 0, `["w","x",1]`, `"start_ts":1,"commit_ts":3`) +
 		stampedLine(0, 20, `["w","y",2]`, `"start_ts":2,"commit_ts":5`)
+	// A client reads x, and then writes y. Meanwhile another client writes x, and commits at 9.
+	afterRead := func(found string, startOfRead, startOfWrite int) string {
+		return headerOf("rw-register") + strings.Replace(stampedLine(1, 0, `["w","x",1]`, `"start_ts":1,"commit_ts":9`),
+			`"return":10`, `"return":90`, 1) +
+			stampedLine(0, 0, `["r","x",`+found+`]`, fmt.Sprint(`"start_ts":`, startOfRead)) +
+			stampedLine(0, 20, `["w","y",2]`, fmt.Sprint(`"commit_ts":12,"start_ts":`, startOfWrite))
+	}
 	for _, c := range []struct{ history, level, want string }{
+		{afterRead("null", 3, 3), "strong-session-snapshot-isolation", "consistent: "},
+		{afterRead("null", 3, 3), "strong-snapshot-isolation", "consistent: "},
+		{afterRead("null", 4, 3), "strong-snapshot-isolation", "consistent: "},
+		{afterRead("1", 9, 3), "strong-session-snapshot-isolation", "precedes T3 by session."},
 		{blind, "snapshot-isolation", "T1 and T2 both wrote key x, so one of them must see the other."},
 		{blind, "strong-snapshot-isolation", "both wrote key x"},
 		{blind, "serializable", "consistent: "},
@@ -339,6 +350,23 @@ func TestLevelAppliesToSnapshotAtStart(t *testing.T) {
 		if v := verifyChangedProof(t, path, r, nil); r.Kind != spec.Vacuous && (v.Answer != verify.Accepted || !isIndependent(v)) {
 			t.Errorf("%s: the proof gets %+v\n%s", c.level, v, c.history)
 		}
+	}
+}
+
+// Pending appends lead to the search with twins, whose order must still give the last two reads one snapshot.
+func TestReadsOfOneStartShareASnapshot(t *testing.T) {
+	text := headerOf("list-append") + stampedLine(3, 3, `["append",5,1]`, `"start_ts":1000,"commit_ts":1001`) +
+		`{"process":2,"f":"txn","in":[["r",2,null],["r",5,null],["append",1,3]],"invoke":55,"outcome":"info"}` + "\n" +
+		`{"process":6,"f":"txn","in":[["append",1,6]],"invoke":88,"outcome":"info","hints":{"start_ts":1003}}` + "\n" +
+		stampedLine(8, 109, `["append",3,9]`, `"start_ts":1003,"commit_ts":1006`) +
+		stampedLine(1, 112, `["append",5,10],["r",3,[]]`, `"start_ts":1003,"commit_ts":1005`) +
+		`{"process":3,"f":"txn","in":[["append",1,13],["append",0,14]],"invoke":156,"outcome":"info"}` + "\n" +
+		stampedLine(1, 169, `["append",2,15],["append",4,16]`, `"start_ts":1006,"commit_ts":1007`) +
+		stampedLine(1, 222, `["r",4,[16]],["r",5,[1,10]],["r",4,[16]]`, `"start_ts":1008`) +
+		stampedLine(11, 269, `["r",1,[3,6,13]],["r",1,[3,6,13]],["r",3,[9]]`, `"start_ts":1008`)
+	r, err := pinyon.CheckFile(t.Context(), savedAs(t, "h.jsonl", text), withStartsAt("snapshot-isolation"))
+	if err != nil || r.Kind != spec.Consistent {
+		t.Errorf("got %v, %v", r, err)
 	}
 }
 
@@ -386,6 +414,11 @@ func TestMarkersAreNoTimestamps(t *testing.T) {
 	}
 	if kind, _ := check(fromZero(history(rewrite, `"start_ts":3,"commit_ts":0`))); kind != spec.Vacuous {
 		t.Errorf("a commit at 0 after a start at 3: got %v", kind)
+	}
+	timedOut := `{"process":2,"f":"txn","in":[["w","x",3]],"invoke":80,"outcome":"info","hints":{"start_ts":0,"commit_ts":0}}` + "\n" +
+		stampedLine(0, 100, `["r","x",3]`, `"start_ts":1009`)
+	if kind, warnings := check(fromZero(history(read, `"start_ts":1003`) + timedOut)); kind == spec.Violation {
+		t.Errorf("timestamps of 0 after a timeout: got %v, %s", kind, warnings)
 	}
 }
 

@@ -1,7 +1,8 @@
 package question
 
 // This file has the clause that a transaction which writes read the state after exactly the commits up to its start
-// timestamp (order.Starts), and that the level allows it that snapshot. It extends the clause for exact positions, which says that of a read-only transaction.
+// timestamp (order.Starts), and that the level allows it that snapshot. It extends the clause for exact positions, which
+// says that of a read-only transaction.
 
 import (
 	"errors"

@@ -19,7 +19,15 @@ func (c *checker) withStarts(p txn.Problem, o plan.Outcome) plan.Outcome {
 		return o
 	}
 	search := &startsSearch{checker: c, whole: p, starts: c.rules.Starts(), states: o.States}
-	o = search.decide(p, !c.opts.Mute)
+	// The order of a pass must also give the reads of one position one snapshot.
+	joined, hasFollowers := c.question.SharedSnapshots(c.budget)
+	if !hasFollowers {
+		joined = p
+	}
+	if o = search.decide(joined, false /* explain */); o.Kind == spec.Violation {
+		search.seeksSmallProof = true
+		o = search.decide(p, !c.opts.Mute)
+	}
 	o.States = search.states
 	return o
 }
@@ -30,13 +38,17 @@ type startsSearch struct {
 	whole  txn.Problem
 	starts *order.Starts
 	states int64 // of all attempts so far
+	// seeksSmallProof adds an attempt without shared twins, in which a violation names fewer transactions.
+	seeksSmallProof bool
 }
 
 // decide decides p, which is a case of s.whole. With explain, the proof of a violation lists its transactions.
 func (s *startsSearch) decide(p txn.Problem, explain bool) (o plan.Outcome) {
 	isTwin := func(x int32) bool { return int(x) >= s.view.N }
-	// A violation without shared twins names fewer transactions, so that is tried first.
 	for _, shareTwins := range []bool{false, true} {
+		if !shareTwins && !s.seeksSmallProof {
+			continue
+		}
 		withTwins, twinOf := p.WithStarts(s.starts, shareTwins)
 		o = s.outcomeOfIsolationChecker(withTwins.Decide(explain))
 		s.states += o.States

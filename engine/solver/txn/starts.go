@@ -8,6 +8,9 @@ package txn
 // The rest of the package already requires that of a read-only transaction with a position. So WithStarts gives every
 // transaction a twin, which stands at the start timestamp and has the same reads. ConfirmStarts tests a commit order
 // without twins.
+//
+// A snapshot ends before its own transaction only if that writes. A read-only transaction changes no state, so it may be
+// part of its own snapshot. It must be, if the next transaction of its session has the same start.
 
 import (
 	"slices"
@@ -33,16 +36,17 @@ func (p Problem) WithStarts(starts *order.Starts, shareTwins bool) (_ Problem, t
 	for i, txns := range twinOf {
 		ownTwins[txns[0]] = int32(v.N + i)
 	}
-	beforeCommit := &order.Edges{To: slices.Concat(make([][]int32, v.N), twinOf)}
+	writersAmong := func(txns []int32) []int32 { return algo.Filter(txns, p.hasUpdates) }
+	beforeCommit := &order.Edges{To: slices.Concat(make([][]int32, v.N), algo.Map(twinOf, writersAmong))}
 	for _, txns := range bySnapshot(completed, starts, shareTwins) {
 		if len(txns) == 1 {
 			continue
 		}
 		for _, x := range txns { // the common twin has whatever the snapshot of x must have
-			beforeCommit.To[ownTwins[x]] = []int32{x, int32(v.N + len(twinOf))}
+			beforeCommit.To[ownTwins[x]] = append(beforeCommit.To[ownTwins[x]], int32(v.N+len(twinOf)))
 		}
 		twinOf = append(twinOf, txns)
-		beforeCommit.To = append(beforeCommit.To, txns)
+		beforeCommit.To = append(beforeCommit.To, writersAmong(txns))
 	}
 
 	uses := *p.Uses
@@ -79,6 +83,11 @@ func (p Problem) WithStarts(starts *order.Starts, shareTwins bool) (_ Problem, t
 	p.Uses = withTwins
 	p.Rules = rules
 	return p, twinOf
+}
+
+// hasUpdates reports whether x writes if it commits.
+func (p Problem) hasUpdates(x int32) bool {
+	return slices.ContainsFunc(p.Uses.Steps[x], func(step spec.CellUse) bool { return step.Kind.Updates() })
 }
 
 // viewWithTwins returns v with an operation for each twin. pending says which operations of the result are pending.
@@ -235,10 +244,11 @@ func (p Problem) confirmStarts(commits []int32, starts *order.Starts) bool {
 			continue
 		}
 		oldest[x] = max(oldest[x], afterOtherWriters)
-		// A read-only transaction may stand anywhere after its snapshot, but no transaction sees a later commit.
-		newest[x] = min(newest[x], place)
-		for earlier := oldest[x]; len(c.scans) > 0 && earlier < place; earlier++ {
-			c.addMisses(place, earlier)
+		if p.hasUpdates(x) {
+			newest[x] = min(newest[x], place)
+		}
+		for other := oldest[x]; len(c.scans) > 0 && other < max(place, newest[x]); other++ {
+			c.addMisses(place, other)
 		}
 		reads[x] = slices.Concat(c.reads, c.misses)
 	}
@@ -265,7 +275,7 @@ func (p Problem) confirmStarts(commits []int32, starts *order.Starts) bool {
 			if snapshot < oldest[x] {
 				return false
 			}
-			snapshots[places[x]] = snapshot
+			snapshots[places[x]] = min(snapshot, places[x]) // its predecessors stand before it
 		}
 		nextLimit = min(nextLimit, snapshot)
 	}
