@@ -18,7 +18,7 @@ func TestPasswordsInsideTheStringsOfADetailAreHidden(t *testing.T) {
 
 func TestDetailOfANoteKeepsItsShape(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"a":"b:c","dsn":"root:word@tcp(db)/x"}`:            `{"a":"b:c","dsn":"root:***"}`,
+		`{"a":"b:c","dsn":"root:word@tcp(db)/x"}`:            `{"a":"b:c","dsn":"root:***@tcp(db)/x"}`,
 		`{"db":{"password":"a\"b","port":1},"token":"17"}`:   `{"db":{"password":"***","port":1},"token":"17"}`,
 		`{"$map":[[{"$kw":"password"},"word"]]}`:             `{"$map":[[{"$kw":"password"},"***"]]}`,
 		`{"$tag":["error",{"$set":["pg://a:word@db",1.5]}]}`: `{"$tag":["error",{"$set":[1.5,"pg://***@db"]}]}`,
