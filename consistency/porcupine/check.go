@@ -110,11 +110,24 @@ func startConcurrently(n int, do func(i int)) {
 			go work()
 			go work()
 		}
+		if i < n {
+			growStack(i)
+		}
 		for ; i < n; i = int(started.Add(1)) - 1 {
 			do(i)
 		}
 	}
 	go work()
+}
+
+// growStack gives a new goroutine the 8 KB of stack that a first try needs. The runtime would otherwise double the stack
+// twice during the search, and each time adjust all its frames, which is a large part of a short check. The argument and
+// the result only keep the compiler from dropping the array.
+//
+//go:noinline
+func growStack(i int) byte {
+	var room [4 << 10]byte
+	return room[i%len(room)]
 }
 
 // validateModel panics if the fields of m do not describe a model.
