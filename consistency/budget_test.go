@@ -368,7 +368,7 @@ func observe[P plan.Problem](t *testing.T, of string, orderStep *plan.Strategy[P
 // caller's patience runs out in the middle of it, it ends within a few polls, and the
 // plan says why. The same goes for states, if it counts any.
 func TestEveryStrategyStops(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	type busiest struct {
 		input
 		span

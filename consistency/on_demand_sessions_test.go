@@ -84,7 +84,7 @@ func TestClassesOfReadsOnDemandEqualBrute(t *testing.T) {
 
 // No other strategy could decide a long history of a large service, so the JIT search must not give up.
 func TestStickyClientsOfAServicePass(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	o := servicegen.Options{
 		Calls: servicegen.Range{100, 200}, Clients: servicegen.Range{2, 5}, Keys: servicegen.Range{2, 8},
 		MaxLag: 11, OnlyLags: true, Sticky: true, Hints: true,

@@ -105,7 +105,7 @@ func TestLagOfStalledCounterIsExact(t *testing.T) {
 
 // The read that is the stalest in the first order fits the latest state too, if other adds that timed out took effect.
 func TestReadThatMayBeFreshIsNotShown(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	if a := explainRecords(t, "counter", lateCounter(3, 2500, -2, -1, 1, 2)); a.Stale == nil || a.Size > 2500/2 {
 		t.Errorf("the title is %q, and the counterexample has %d operations", a.Title, a.Size)
 	}

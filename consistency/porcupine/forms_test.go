@@ -75,7 +75,7 @@ func rolledBack(seed uint64, n, timeouts int) (ops []porcupine.Operation) {
 }
 
 func TestEqualAndHashChangeNeitherTheExplanationNorTheWork(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	for _, test := range []struct {
 		ops, timeouts int
 		limit         int64
@@ -144,7 +144,7 @@ func foreignSettings() *regexp.Regexp {
 }
 
 func TestExplanationsNameOnlySettingsOfThisPackage(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	byTime := func(a, b porcupine.Operation) porcupine.Ordering {
 		if a.Return == math.MaxInt64 || b.Return == math.MaxInt64 {
 			return porcupine.Unordered

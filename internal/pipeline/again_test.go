@@ -16,7 +16,7 @@ import (
 // With inexact positions, the level session tries the sources of each read, and each try is a pass over the history.
 // The check has no time limit, so only counted work ends that search for advice, and it must always end alike.
 func TestAdviceEndsWithoutATimeLimit(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 1))
 	text := `{"pinyon":"history","version":1,"model":"kv"}` + "\n"
 	var log []int

@@ -222,7 +222,7 @@ func TestAViolationOfAServiceSaysHowFarTheCheckCame(t *testing.T) {
 }
 
 func TestAGuessedOracleDoesNotCostTheVerdict(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	for _, hints := range []float64{1, 0.5} {
 		load := ledgerLoad{calls: 900, clients: 8, accounts: 100, hints: hints}
 		result := load.check(t, pinyon.Options{MaxStaleness: "2us"})
@@ -234,7 +234,7 @@ func TestAGuessedOracleDoesNotCostTheVerdict(t *testing.T) {
 }
 
 func TestACompleteCheckKeepsItsGuessedOracle(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	load := ledgerLoad{calls: 900, clients: 8, accounts: 100, hints: 0.5}
 	// These states take more work than a guess may cost.
 	result := load.check(t, pinyon.Options{MaxStaleness: "2us", Require: []string{"complete"}, MaxStates: 10_000})

@@ -79,7 +79,7 @@ func TestOracleFunctionWithRareExceptionsEqualsAllPairs(t *testing.T) {
 }
 
 func TestFunctionWithTooManyPairsMustBeStatedTransitive(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	path := writeTemp(t, "h.jsonl", numberedPairs(45_000, 1, inOrder))
 	for _, isStated := range []bool{false, true} {
 		byOracle := withSeqOracle(false, hasLowerSeq)
@@ -126,7 +126,7 @@ func TestFunctionWithTooManyPairsMustBeStatedTransitive(t *testing.T) {
 
 // Hints are no part of a proof's digest, so the verifier must test them all.
 func TestVerifierTestsEveryHintOfALongHistory(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	const n = 3200
 	swapped := map[int]int{1600: 1608, 1608: 1600}
 	withSwap := func(i int) int {

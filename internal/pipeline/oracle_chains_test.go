@@ -38,7 +38,7 @@ func TestHintsKeepTheOrderThatLeadsThroughARead(t *testing.T) {
 
 // One process writes distinct values, so the hints say nothing new.
 func TestRedundantHintsKeepTheVerdictIfSessionsChangeClocks(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		var rows []string

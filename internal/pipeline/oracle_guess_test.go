@@ -42,7 +42,7 @@ func historyWithCounters(random *rand.Rand, hint string, keys int) string {
 // No read of a linearizable history is stale, so a hint that only has the name of a position must
 // not make the history fail. Pinyon may ask what the hint means, but only now and then.
 func TestRequestCountersFailNoLinearizableHistory(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	checks, asked, warned := 0, 0, 0
 	for _, hint := range []string{"sequence", "version", "revision", "zxid", "lsn", "index"} {

@@ -183,7 +183,7 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 
 // Texts are long, and either do not compress or grow when they are escaped.
 func TestSizeIsBounded(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	noise := func() string {
 		b := make([]byte, 300)

@@ -114,7 +114,7 @@ func precedence(h *history.Raw) []int {
 }
 
 func TestEDNToNativeToEDNLosesNothing(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir, _ := corpus(t)
 	checked, positions := 0, 0
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {

@@ -79,7 +79,7 @@ func half(i int) string { return [...]string{"invoke", "ok"}[i%2] }
 // TestMemoryIsBoundedByTheInput: reading a megabyte never holds more than
 // twenty times as much.
 func TestMemoryIsBoundedByTheInput(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	if rerunWithExactHeap(t) {
 		return
 	}

@@ -100,7 +100,7 @@ var shapes = []struct {
 
 // TestMemoryOfStrangeFiles: nor do files of other shapes hold more.
 func TestMemoryOfStrangeFiles(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	if rerunWithExactHeap(t) {
 		return
 	}

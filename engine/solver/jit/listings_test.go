@@ -82,7 +82,7 @@ func crowdedSeats(seed uint64, listing string) *history.Of[seatCall, string] {
 }
 
 func TestListingsOfManyClientsPassWithLittleWork(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	const maxStepsPerCall = 50
 	for _, listing := range []string{"list", "count"} {
 		for seed := range uint64(6) {

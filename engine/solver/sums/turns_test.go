@@ -42,7 +42,7 @@ func lateReads(t *testing.T, shape gen.Shape) (*spec.CellUses, *order.Rules) {
 }
 
 func TestATurnEndsSoonAlthoughAllReadsMayComeNext(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	const turnWork, turns = 500_000, 40
 	uses, rules := lateReads(t, gen.Shape{Model: "bank", Keys: 10, Seed: 1})
 	b, end := budget.Start(t.Context(), 0, 0, 0)

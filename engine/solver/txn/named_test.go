@@ -56,7 +56,7 @@ func TestExamples(t *testing.T) {
 // TestPlanted hides each example in the middle of 10,000 transactions. It must be named,
 // counted once, and shown with its own transactions only.
 func TestPlanted(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	const n = 11_500 // of which busy clients skip some
 	correct := store{model: "list-append", strength: txn.Serializable, txns: n, keys: 10}.run()
 	for _, e := range examples(t) {

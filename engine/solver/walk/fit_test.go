@@ -72,7 +72,7 @@ func boundsByPairs(rules *order.Rules, log *order.Log, op int32) (low, high int6
 
 // Fit may fail, and its result is only a guess. But it should nearly always find an order if there is one.
 func TestFitFindsMostInterleavingsThatHaveRoom(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	r := newRand(9)
 	possible, impossible, found := 0, 0, 0
 	for range effort.Cases(3000, 150_000) {

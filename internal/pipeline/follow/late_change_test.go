@@ -303,7 +303,7 @@ var lateResults = []lateChange{
 }
 
 func TestLateChanges(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	for _, c := range slices.Concat(lateHints, lateSpanningOperations, lateLists, lateResults) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newEventLog(c.model)

@@ -274,7 +274,7 @@ func TestDesignsOfTwoOraclesAreTriedTogether(t *testing.T) {
 // No operation here is in both logs, and some are in neither, which is the hardest case. Unless the check first tries
 // the order of the sessions, more of these histories exceed the limit on states.
 func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir := t.TempDir()
 	oracles := twoOracles(t)
 	undecided := 0

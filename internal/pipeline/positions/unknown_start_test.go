@@ -106,7 +106,7 @@ func ordersOfVagueHistory(r *rand.Rand, ops []operation) (orders [][]int) {
 }
 
 func TestUnknownStartIsSomeKnownStart(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir := t.TempDir()
 	s := stores[2]
 	cases := max(*caseCount, effort.Cases(400, 5000))

@@ -78,7 +78,7 @@ func claimOfEachKey(t *testing.T, r *pinyon.Result) *verify.File {
 
 // The verifier walks along the log before it tries every order, so a mistake in the walk shows on small histories too.
 func TestProofsOfSmallLogs(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(70, 1))
 	dir := t.TempDir()
 	kinds := map[pinyon.Kind]int{}
@@ -132,7 +132,7 @@ func TestLongLogsOfACorrectStoreAreNeverRefuted(t *testing.T) {
 
 // Without gaps, the verifier lets each pending enqueue take effect anywhere, and so reaches its limit.
 func TestWalkAlongTheLogGivesUp(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	f := writeCase(t, t.TempDir(), loggen.Generate(rand.New(rand.NewPCG(70, 4)), loggen.Shape{
 		Object: loggen.Queue, Ops: 200, Clients: 4, Keys: 1, Level: loggen.Levels[0], Timeouts: 0.2,
 	}))
@@ -143,7 +143,7 @@ func TestWalkAlongTheLogGivesUp(t *testing.T) {
 
 // In these histories, some writes that timed out are visible although the log has no room for them.
 func TestLongLogsWithoutRoom(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(70, 3))
 	dir := t.TempDir()
 	cases := effort.Cases(25, 500)

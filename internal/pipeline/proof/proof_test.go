@@ -111,7 +111,7 @@ func everyLevel(t *testing.T) []string {
 }
 
 func TestSmallViolationsAreVerified(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir := t.TempDir()
 	for seed, level := range everyLevel(t) {
 		kinds := map[pinyon.Kind]int{}
@@ -155,7 +155,7 @@ const (
 // Eleven concurrent operations have more orders than the verifier's limit on
 // states, so this passes only if it remembers states.
 func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir := t.TempDir()
 	for _, ops := range []string{
 		concurrent(0, 11, `"key":"a","f":"write","in":#`),
@@ -174,7 +174,7 @@ func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
 }
 
 func TestOneSmallKeyIsEnough(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	dir := t.TempDir()
 	large := casHeader + concurrent(100, 30, `"key":"b","f":"write","in":#`) + concurrent(0, 1, `"key":"b","f":"read","out":7`)
 	for text, want := range map[string]verify.Answer{

@@ -60,7 +60,7 @@ func withEachDefault(r row) map[string]row {
 }
 
 func TestStatingADefaultExcusesNothing(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	candidates := slices.Concat(fileRows, builtInRows)
 	defaultsOf := map[string]map[string]row{}
 	for _, r := range candidates {

@@ -45,7 +45,7 @@ func randomQuestion(r *rand.Rand) question {
 }
 
 func TestAPassHoldsAtWeakerLevels(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	// Each kind of level is drawn equally often, since each has algorithms of its own.
 	byKind := map[string][]string{}
 	for _, level := range levels {

@@ -38,15 +38,6 @@ func Slow(t interface{ Skip(...any) }) {
 	}
 }
 
-// Long marks a slow test that .ci/run skips too, by PINYON_SKIP_LONG=1, to stay within its time. It is for a test that
-// takes several seconds, and is no comparison of verdicts with a reference.
-func Long(t interface{ Skip(...any) }) {
-	Slow(t)
-	if os.Getenv("PINYON_SKIP_LONG") == "1" {
-		t.Skip("long; it runs without PINYON_SKIP_LONG")
-	}
-}
-
 // Overlap lets at least n parallel tests run at once, unless go test -parallel says otherwise. It is
 // for the TestMain of a package whose tests mostly wait.
 func Overlap(n int) {

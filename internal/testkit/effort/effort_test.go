@@ -14,14 +14,3 @@ func TestFullRunSkipsNothing(t *testing.T) {
 		t.Errorf("skipped = %v, but -short = %v", recorder.skipped, testing.Short())
 	}
 }
-
-func TestLongTestsAreSkippedOnlyOnRequest(t *testing.T) {
-	for _, value := range []string{"", "1"} {
-		t.Setenv("PINYON_SKIP_LONG", value)
-		var recorder skipRecorder
-		Long(&recorder)
-		if recorder.skipped != (testing.Short() || value == "1") {
-			t.Errorf("skipped = %v with PINYON_SKIP_LONG=%s", recorder.skipped, value)
-		}
-	}
-}

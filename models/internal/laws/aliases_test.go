@@ -65,7 +65,7 @@ var asOldEDN = &change{name: "save as EDN with answers in the calls", apply: fun
 }}
 
 func TestNoAliasChangesAVerdict(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	asNative := &change{name: "native", apply: func(h *simulated.History) (recording, bool) { return native(h), true }}
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {

@@ -30,7 +30,7 @@ func withCodes(h *simulated.History) (coded *simulated.History, answers string) 
 }
 
 func TestEveryResultCanBeStated(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.mixed()
 		want := x.check(h, "")

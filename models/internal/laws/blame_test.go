@@ -97,7 +97,7 @@ func (h replicatedHistory) pauseBeforeFirstStaleRead() {
 }
 
 func TestBlamedReadsAreForbidden(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	kinds := replicatedTypes(t)
 	blamed := map[string]int{}
 	for _, level := range levelsForBlame(t) {

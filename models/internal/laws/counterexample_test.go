@@ -19,7 +19,7 @@ import (
 // shows a true reason: leaving operations out can make any history a violation, so no operation
 // that it leaves out may excuse it, or be one without which the whole history passes.
 func TestCounterexampleStandsAlone(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		shape := simulated.Shape{Seed: x.seed, Faulty: true}
 		if x.seed%16 == 3 {

@@ -127,7 +127,7 @@ func TestCausesStateTheirConditionWithAControl(t *testing.T) {
 }
 
 func TestCallMayStallAcrossManyWrites(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	for _, fills := range []int{7, 70, 300} {
 		s := newScriptedTank(1)
 		for range 3 {

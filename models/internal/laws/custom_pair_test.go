@@ -143,7 +143,7 @@ func runPair(seed uint64, faulty string) (ops []tankOp) {
 
 // Only a model that accepts edited states gets these sentences. For the other forms, the reference refutes them.
 func TestSentencesOnPartsOfAStateAreTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	run := func(form string, mayEdit bool, o pinyon.Options) {
 		t.Run(form, func(t *testing.T) {
 			told := ""

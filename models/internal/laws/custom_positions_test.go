@@ -47,7 +47,7 @@ func runRetryingTank(seed uint64, delay int) (ops []tankOp) {
 }
 
 func TestARepeatedWriteAtAFreePositionIsListedFirst(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	oracles := []string{writeYAML(t, seqOracle), writeYAML(t, seqOracle+"positions: own\n")}
 	eachTank(t, func(t *testing.T, o pinyon.Options) {
 		for i := range max(8, *histories/2) {

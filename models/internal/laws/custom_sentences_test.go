@@ -53,7 +53,7 @@ func requireSentences(t *testing.T, told string, phrases ...string) {
 }
 
 func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachTank(t, func(t *testing.T, o pinyon.Options) {
 		told := map[string]int{}
 		for i := range 10 * *histories {
@@ -84,7 +84,7 @@ func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
 
 // In a longer history, the planted fault is among the causes, and usually the only one.
 func TestPlantedCausesAreNamed(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachTank(t, func(t *testing.T, o pinyon.Options) {
 		alone := 0
 		for i := range *histories / 4 {

@@ -265,7 +265,7 @@ func missedBy(all []op, x op) int {
 }
 
 func TestExtentOfStaleReadsIsTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	x := &trial{T: t, store: &simulated.Store{Model: "kv"}}
 	tested := map[*claim]int{}
 	for x.seed = range uint64(600) {

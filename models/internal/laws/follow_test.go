@@ -28,7 +28,7 @@ func follow(t *testing.T, text string, o pinyon.Options) (r *pinyon.Result) {
 
 // Follow can be wrong only about a prefix that is a violation of its own.
 func TestFollowStopsOnlyForWhatTheWholeConfirms(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.mixed()
 		if whole := x.check(h, ""); whole == nil || whole.Kind == pinyon.Violation {

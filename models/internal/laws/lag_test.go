@@ -244,7 +244,7 @@ func (h replicatedHistory) untrueAboutLag(a *anomaly.Anomaly, hasNodes, hasHints
 }
 
 func TestLagsAreTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	levels := []string{"linearizable", "max-staleness:12ms", "max-staleness:1", "ordered-sequential"}
 	var told strings.Builder
 	for _, kind := range replicatedTypes(t) {

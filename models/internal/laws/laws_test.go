@@ -170,7 +170,7 @@ func TestPlantedFaultIsFound(t *testing.T) {
 }
 
 func TestBystandersChangeNothing(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h, level := x.mixed(), x.level()
 		if x.seed%8 == 1 {

@@ -8,7 +8,7 @@ import (
 )
 
 func TestListOfOneModelIsThatModel(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.mixed()
 		alone, aloneErr := checkText(h.String(), pinyon.Options{Level: x.level()})

@@ -149,7 +149,7 @@ func (x *trial) passingAndFailing() []*simulated.History {
 }
 
 func TestNoChangeIsSilent(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {
 			t.Parallel()

@@ -85,7 +85,7 @@ func goMutex(name string) models.Entry {
 }
 
 func TestRenamingChangesOnlyNames(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		if model := x.store.Model; x.seed < *firstSeed+uint64(*histories/4) {
 			other := misleading[(int(x.seed)+len(model))%len(misleading)]

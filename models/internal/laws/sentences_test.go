@@ -21,7 +21,7 @@ import (
 // An explanation is read as a user would read it, and compared with what the simulated
 // clients recorded. The claims that it can make are in claims_test.go.
 func TestSentencesAreTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	var mu sync.Mutex
 	tested, stores := map[*claim]int{}, 0
 	check := func(told *reading) {

@@ -24,7 +24,7 @@ const (
 )
 
 func TestExplanationsOfServicesAreTrue(t *testing.T) {
-	effort.Long(t)
+	effort.Slow(t)
 	t.Run("keys on demand", func(t *testing.T) {
 		told := confirmServiceSentences(t, func(h *blobHistory) (*pinyon.Result, error) {
 			return pinyon.Check(t.Context(), &h.Of, h.modelOnDemand(), pinyon.Options{})
