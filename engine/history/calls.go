@@ -13,6 +13,8 @@ type calls struct {
 	errorDelays map[int32]int64
 	// nodeNames has, by the address as it was recorded, the name of a node without secrets.
 	nodeNames map[string]string
+	// timesHidden counts the addresses that look alike without their secrets.
+	timesHidden map[string]int
 }
 
 // History is what Validate and NewView look at: an *Of or a *Raw.

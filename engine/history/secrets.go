@@ -4,6 +4,7 @@ package history
 // Drivers often quote their connection string in an error.
 
 import (
+	"strconv"
 	"strings"
 
 	"pinyon/internal/algo"
@@ -21,19 +22,27 @@ func (h *Raw) setError(i int, text string) {
 // setNode stores the node of operation i, which may be named by an address with a password.
 func (c *calls) setNode(i int, recorded string) { c.node.set(i, c.n, c.room(), c.nodeName(recorded)) }
 
-// nodeName returns the name of a node without secrets. It searches each address only once.
+// nodeName returns the name of a node without secrets. A verdict may rest on which nodes are the same, so addresses that
+// differ only in their hidden parts get different names, such as "a:***@db" and "a:***@db #2".
 func (c *calls) nodeName(recorded string) string {
 	if !redact.MayBeAddress(recorded) {
 		return recorded
 	}
-	name, isKnown := c.nodeNames[recorded]
-	if !isKnown {
-		if c.nodeNames == nil {
-			c.nodeNames = map[string]string{}
-		}
-		name = redact.Node(recorded)
-		c.nodeNames[strings.Clone(recorded)] = name
+	if name, isKnown := c.nodeNames[recorded]; isKnown {
+		return name
 	}
+	if c.nodeNames == nil {
+		c.nodeNames = map[string]string{}
+		c.timesHidden = map[string]int{}
+	}
+	recorded = strings.Clone(recorded) // it may be a part of a file
+	name := redact.Node(recorded)
+	c.timesHidden[name]++
+	if n := c.timesHidden[name]; n > 1 {
+		name += " #" + strconv.Itoa(n)
+	}
+	c.nodeNames[recorded] = name
+	c.nodeNames[name] = name // an operation may be read and stored again
 	return name
 }
 

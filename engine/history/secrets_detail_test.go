@@ -30,3 +30,19 @@ func TestDetailOfANoteKeepsItsShape(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesStayDifferentWithoutTheirPasswords(t *testing.T) {
+	h := NewRaw(0)
+	for _, node := range []string{"shard/1@db", "shard/2@db", "shard/1@db", "pg://a:x@db", "pg://a:y@db"} {
+		h.Add(&Op[Value, Value]{F: "read", Node: node})
+	}
+	again := NewRaw(0)
+	for i, want := range []string{"shard/***@db", "shard/***@db #2", "shard/***@db", "pg://a:***@db", "pg://a:***@db #2"} {
+		op := h.Op(i)
+		again.Add(&op)
+		h.SetDetails(i, op.Node, "", nil)
+		if h.Node(i) != want || again.Node(i) != want {
+			t.Errorf("operation %d has the node %q, and %q in a copy; want %q", i, h.Node(i), again.Node(i), want)
+		}
+	}
+}

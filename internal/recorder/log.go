@@ -236,9 +236,9 @@ func (c *Client[In, Out]) end(op *entry[In, Out], out Out, err error) {
 func (c *Client[In, Out]) SetNode(name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.node = redact.Node(name)
+	c.node = name
 	if c.running {
-		c.extra().node = c.node
+		c.extra().node = name
 	}
 }
 
