@@ -29,6 +29,9 @@ type replicatedType struct {
 	read  func(seen []int) string
 }
 
+// scans reports whether each write has a key of its own, and a read scans all keys.
+func (r replicatedType) scans() bool { return r.model == "kv" || r.model == "rw-register" }
+
 const doublingModel = `model: doubling
 version: 1
 initial: 0
@@ -155,6 +158,9 @@ func (h replicatedHistory) lagIn(order []replicatedOp, read replicatedOp) (versi
 				milliseconds = max(milliseconds, read.call-w.end)
 			}
 		}
+		if h.scans() { // versions count on each key, and no key has a second write
+			versions = min(versions, 1)
+		}
 		return versions, milliseconds
 	}
 	return noLag, noLag
@@ -251,7 +257,7 @@ func TestLagsAreTrue(t *testing.T) {
 		for i := range 2 * *histories {
 			lost := max(0, i%7-4)
 			hasNodes := i%3 > 0
-			isScan := kind.model == "kv" || kind.model == "rw-register"
+			isScan := kind.scans()
 			hasHints := i%5 == 0 && lost == 0 && !isScan
 			o := pinyon.Options{Model: kind.model, Level: levels[i%len(levels)]}
 			if hasHints {

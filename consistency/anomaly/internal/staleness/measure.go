@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
@@ -38,6 +39,9 @@ func Measure(s *story.Story, u int32, newer []int32) {
 	}
 	newer = opset.Union(slices.DeleteFunc(slices.Concat(newer, missedInString(e, x)), e.View.IsRewrite), []int32{u})
 	s.Stale = &story.Stale{Versions: len(newer)}
+	if e.View.JoinsKeys() { // versions count on each key, as they do for a bound
+		s.Stale.Versions = max(1, len(levels.MostOnOneKey(e.View, x, newer)))
+	}
 	first := slices.MinFunc(newer, e.ByReturn)
 	if e.Gap(first, x) != "" {
 		s.Stale.Late = e.View.Invoke[x] - e.View.Return[first]
