@@ -27,6 +27,7 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 		debug:  debug,
 		memo:   &transitions{},
 	}
+	t.cursor.followCapacityGuess(ctx)
 	// The decoded operations are stored in rows that are grouped by key, and e.row has the row of each.
 	if e.row != nil {
 		t.rows = algo.Map(t.index, func(i int32) int32 { return e.row[i] })

@@ -240,6 +240,8 @@ type Subject struct {
 	// CheckStates returns an error if a step of some Machine has modified a state, so that no verdict can be trusted. It
 	// may be nil.
 	CheckStates func() error
+	// CanMergeCapacities says that a CapacityGuess may have an effect on a Machine.
+	CanMergeCapacities bool
 	// Asks reports whether operation i is read-only whatever its answer; nil:
 	// the model cannot tell.
 	Asks func(i int32) bool

@@ -121,6 +121,7 @@ type cursor struct {
 	number func() int32
 	// newList returns an empty list, in which states can be kept without numbers.
 	newList func() stateList
+	merger  CapacityMerger // the model's States, if it is one
 }
 
 // provided returns f if has is true, and otherwise nil. It leaves a wrapper nil if the model lacks the function
@@ -387,8 +388,10 @@ func newCursor[S any](customStates func() States[S]) cursor {
 	}
 	if customStates != nil {
 		states := customStates()
+		merger, _ := states.(CapacityMerger)
 		return cursor{
 			state:   &c.state,
+			merger:  merger,
 			newList: newList,
 			load:    func(n int32) { c.state = states.State(n) },
 			number:  func() int32 { return states.Number(c.state) },

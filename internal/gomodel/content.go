@@ -5,9 +5,7 @@ package gomodel
 // and each step gets its own copy to modify (protection.go). It also fills in the parts of a model that the user may omit.
 
 import (
-	"bytes"
 	"cmp"
-	"hash/maphash"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/govalue"
@@ -45,7 +43,7 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 		return m
 	}
 	if parts&(govalue.Collections|govalue.Floats) != 0 {
-		m.States = func() spec.States[S] { return &contentStates[S]{seed: maphash.MakeSeed(), byHash: map[uint64]int32{}} }
+		m.States = newContentStates[S]
 	}
 	if !hasReferences { // an assignment copies such a state
 		return m
@@ -55,44 +53,6 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 		p.watcher = new(govalue.Watcher)
 	}
 	return spec.WithOwnCopies(protected(m, p), m)
-}
-
-// contentStates implements spec.States for states that hold slices, maps or floats. It gives each distinct state a number,
-// and compares states by their key: the bytes that govalue.AppendKey makes of them. Keys are not stored, to save
-// memory.
-type contentStates[S any] struct {
-	seed maphash.Seed
-	// The number of a state, by the hash of its key; a collision takes the next free hash.
-	byHash map[uint64]int32
-	states []S // by number
-	// Buffers: the key of the state being numbered, and that of the last one compared with it.
-	key, comparedKey []byte
-	// 1 + the number of the state whose key is comparedKey. It saves work, since most steps leave a state as it
-	// is.
-	compared int32
-}
-
-func (c *contentStates[S]) State(n int32) S { return c.states[n] }
-
-// Number returns the number of s, and assigns the next one if s is new.
-func (c *contentStates[S]) Number(s S) int32 {
-	c.key = govalue.AppendKey(c.key[:0], s)
-	for hash := maphash.Bytes(c.seed, c.key); ; hash++ {
-		n, taken := c.byHash[hash]
-		if !taken {
-			n = int32(len(c.states))
-			c.byHash[hash] = n
-			c.states = append(c.states, s)
-			return n
-		}
-		if c.compared != n+1 {
-			c.comparedKey = govalue.AppendKey(c.comparedKey[:0], c.states[n])
-			c.compared = n + 1
-		}
-		if bytes.Equal(c.key, c.comparedKey) {
-			return n
-		}
-	}
 }
 
 // WithDefaults fills in what m lacks: a name, the zero value as the initial state, texts for operations and

@@ -26,6 +26,11 @@ func AppendKey[T any](b []byte, x T) []byte {
 	return AppendKeyOf(b, reflect.ValueOf(&x).Elem())
 }
 
+// AppendKeyWithoutCapacities is like AppendKey, but leaves out the capacities of slices.
+func AppendKeyWithoutCapacities[T any](b []byte, x T) []byte {
+	return keyWriter{omitsCapacities: true}.append(b, reflect.ValueOf(&x).Elem(), 0)
+}
+
 // AppendKeyOf is AppendKey for the value in the variable v.
 func AppendKeyOf(b []byte, v reflect.Value) []byte { return keyWriter{}.append(b, v, 0) }
 
@@ -99,7 +104,7 @@ func plainlyDiffer(a, b reflect.Value, depth int) bool {
 
 // keyWriter writes keys: those of Content if byContent is set, those of AppendDeepKey if isDeep is, and otherwise those of
 // AppendKey.
-type keyWriter struct{ byContent, isDeep bool }
+type keyWriter struct{ byContent, isDeep, omitsCapacities bool }
 
 // append appends the key of v to b.
 func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
@@ -160,7 +165,7 @@ func (k keyWriter) append(b []byte, v reflect.Value, depth int) []byte {
 func (k keyWriter) collection(b []byte, v reflect.Value, depth int) []byte {
 	b = appendBool(b, !k.byContent && v.Kind() != reflect.Array && v.IsNil())
 	b = binary.AppendUvarint(b, uint64(v.Len()))
-	if v.Kind() == reflect.Slice && !k.byContent {
+	if v.Kind() == reflect.Slice && !k.byContent && !k.omitsCapacities {
 		b = binary.AppendUvarint(b, uint64(v.Cap()))
 	}
 	if v.Kind() != reflect.Map {

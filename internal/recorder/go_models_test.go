@@ -71,6 +71,26 @@ func TestCapacityIsPartOfAState(t *testing.T) {
 	}
 }
 
+// The second resize leads to a state that differs from an earlier one only in its capacity.
+func TestNoVerdictRestsOnMergedCapacities(t *testing.T) {
+	deterministic := pinyon.Model[[]int, int, bool]{Apply: offer}
+	// Every state of this one gets a number, even while an order is tested.
+	nondeterministic := pinyon.Model[[]int, int, bool]{Steps: func(s []int, in int, out *bool) [][]int {
+		if next, isAccepted, _ := offer(s, in); out == nil || *out == isAccepted {
+			return [][]int{next}
+		}
+		return nil
+	}}
+	for accepted, want := range []string{"violation", "violation", "consistent", "violation"} {
+		ops := []history.Op[int, bool]{inRound(0, -1, true), inRound(1, -2, true)}
+		for i := range 3 {
+			ops = append(ops, inRound(2+i, i, i < accepted))
+		}
+		expectVerdict(t, verdictOf(t, deterministic, ops...), want)
+		expectVerdict(t, verdictOf(t, nondeterministic, ops...), want)
+	}
+}
+
 func TestTwoAppendsInOneStepGiveTwoStates(t *testing.T) {
 	coins := pinyon.Model[[]int, int, []int]{
 		Init: func() []int { return make([]int, 0, 4) },

@@ -71,8 +71,16 @@ type progress struct {
 	suspect     atomic.Value // the text for Progress.Suspect
 }
 
-// CheckSubject builds the question, lets the strategies answer it, and returns the verdict of the gate.
-func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Options) (v *spec.Verdict, err error) {
+// withTimeLeftSince returns the options for a second attempt at a check that began at the given time.
+func (o Options) withTimeLeftSince(started time.Time) Options {
+	if o.Timeout >= 0 {
+		o.Timeout = max(WithDefaults(o).Timeout-time.Since(started), time.Nanosecond)
+	}
+	return o
+}
+
+// checkOnce is CheckSubject with the machines that ctx asks for; see capacities.go.
+func checkOnce(ctx context.Context, s *spec.Subject, level levels.Level, o Options) (v *spec.Verdict, err error) {
 	started := time.Now()
 	defer func() {
 		if r := recover(); r != nil {
@@ -81,10 +89,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 		// A program's breakdown ends all keys that are under way, and the size of their shared batch may have caused it.
 		if s.Traits.StartOver != nil && o.Workers != 1 && len(s.View.KeyName) > 1 && s.Traits.StartOver() {
 			o.Workers = 1
-			if o.Timeout >= 0 {
-				o.Timeout = max(WithDefaults(o).Timeout-time.Since(started), time.Nanosecond)
-			}
-			v, err = CheckSubject(ctx, s, level, o)
+			v, err = checkOnce(ctx, s, level, o.withTimeLeftSince(started))
 		}
 	}()
 	c := &checker{opts: WithDefaults(o), started: started, progress: &progress{}}

@@ -156,3 +156,17 @@
   new: 'if err != nil || confirmed == nil {'
   test: TestValidityFunctionIsAskedAtTheHintedVersion
   package: .
+
+- rule: A violation that may rest on merged capacities is searched for again.
+  file: capacities.go
+  old: "spec.Violation {\n\t\treturn false"
+  new: "spec.Violation {\n\t\treturn true"
+  test: TestNoVerdictRestsOnMergedCapacities
+  package: internal/recorder
+
+- rule: A pass that may rest on merged capacities needs an order that the model accepts.
+  file: capacities.go
+  old: ' && !slices.ContainsFunc(byKey, isRefused)'
+  new: ' || slices.ContainsFunc(byKey, isRefused)'
+  test: TestNoVerdictRestsOnMergedCapacities
+  package: internal/recorder
