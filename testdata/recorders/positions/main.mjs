@@ -54,7 +54,7 @@ async function record(name, hint, ...positions) {
 
 await record("history", "cluster_time", new Timestamp(1700000001, 1), new Timestamp(1700000000, 2), undefined);
 await record("long", "commit_ts", new Long(1700000000, 2), new Long(1700000000, 1));
-await record("integer", "commit_ts", 2n ** 64n + 1n, 2n ** 64n, null);
+await record("integer", "commit_ts", 2n ** 64n + 2n, 2n ** 64n + 1n, null);
 await record("instant", "commit_ts", new Date(1700000000002), new Date(1700000000001));
 await record("precise", "commit_ts", new PreciseDate(1700000000000000002n), new PreciseDate(1700000000000000001n));
 await record("temporal", "commit_ts", new Temporal.Instant(1700000000000000002n), new Temporal.Instant(1700000000000000001n));

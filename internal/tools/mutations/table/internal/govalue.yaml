@@ -31,5 +31,5 @@
 - rule: A step that depends on a capacity keeps its own results.
   file: branches.go
   old: ' && slices.ContainsFunc(sharers, isInBoth)'
-  new: ' && isInBoth != nil'
+  new: ' && (slices.ContainsFunc(sharers, isInBoth) || true)'
   test: TestBranches
