@@ -482,6 +482,7 @@ func (m *mixture) subject(name string) *spec.Subject {
 			return traits.Of{}
 		},
 	}
+	all.CanMergeCapacities = slices.ContainsFunc(m.groups, func(s *spec.Subject) bool { return s != nil && s.CanMergeCapacities })
 	m.delegateOperations(all)
 	for g, s := range m.groups {
 		if s == nil {
