@@ -116,7 +116,7 @@ func TestWritableRedisReplica(t *testing.T) {
 	}
 
 	pinyon.refuses("n1 is a replica", urls[1])
-	pinyon.probe(3, "(?s)n1 is the replica.*n1 served no operation", urls[1], urls[0])
+	pinyon.probe(0, `(?s)n1 is the replica.*timeline +held`, urls[1], urls[0]) // it only reads there
 	expectContents(t, "[k0]", keys(primary), keys(replica))
 
 	// The two change places during a run, and clients stay connected to the old primary.
