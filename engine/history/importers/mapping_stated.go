@@ -45,6 +45,14 @@ func (m *Mapping) NamedColumns(operation string) (names []string) {
 	return algo.Sorted(names)
 }
 
+// Unused returns the columns or fields that unused= lists by name. The user has said of those that they bear on no result.
+func (m *Mapping) Unused() []string {
+	return algo.Map(m.unused, func(c column) string { return c.text })
+}
+
+// LeavesRestUnused reports whether the mapping has unused=*, which spares a draft's questions but vouches for no column.
+func (m *Mapping) LeavesRestUnused() bool { return m.leavesRestUnused }
+
 // Operation returns the name that an operation of the file has after op.NAME=, or "" if skip= leaves it out.
 func (m *Mapping) Operation(recorded string) string {
 	if m.word(recorded, "skip") != "" {
