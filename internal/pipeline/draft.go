@@ -13,6 +13,7 @@ import (
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/draft"
+	"pinyon/internal/pipeline/read"
 	"pinyon/internal/remark"
 )
 
@@ -100,6 +101,7 @@ func newDraft(ctx context.Context, path string, o Options) (*draft.Draft, error)
 	given.Options = importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map, Order: o.Parse.Order}
 	if o.Definitions.HasModel() {
 		given.Model = &o.Definitions.Model
+		given.Vocabulary = read.VocabularyOf(o.Definitions.Model)
 	}
 	return draft.New(append([]string{path}, o.Together...), given)
 }
@@ -112,13 +114,13 @@ func sayDraft(ctx context.Context, path string, o Options, d *draft.Draft) strin
 	trial := o
 	trial.Parse.Map = d.Trial()
 	trial.Allow = remark.AllWarnings()
-	read := newDryRun(path, trial)
+	described := newDryRun(path, trial)
 	var refusal error
 	if mapping, err := trial.Parse.Mapping(); err == nil && mapping.HasColumns() && d.Rows() <= maxRowsToTry {
-		refusal = describe(ctx, read, path, &trial)
+		refusal = describe(ctx, described, path, &trial)
 	} else if d.Map() == trial.Parse.Map { // no answer will complete the mapping
 		refusal = err
 	}
-	return "Here is a draft:\n" + d.Text(command(ctx, &o, path), read.Model, refusal) +
+	return "Here is a draft:\n" + d.Text(command(ctx, &o, path), described.Model, refusal) +
 		"\nIf the objects did not start empty, add --init. `pinyon help formats` describes --map. " + convertAdvice
 }

@@ -42,7 +42,7 @@ var ordinaryFiles = []struct{ name, text, mapping, want string }{
 	{"native lines in an array", `[{"pinyon":"history","version":1}]`, "", "one object per line"},
 	{"an unknown array", `[{"who":1}]`, "", "--map"},
 	{"an empty outcome", "f,v,r,a,b,s\nput,1,,1,2,\n", plainRows + ",outcome=s,info=", "put(1) info"},
-	{"an error without an outcome", "f,v,r,a,b,e\nput,1,,1,2,timeout\n", plainRows + ",error=e", "line 2 has an error but no outcome"},
+	{"an error without an outcome", "f,v,r,a,b,e\nput,1,,1,2,timeout\n", plainRows + ",error=e", "nothing checks its error timeout"},
 	{"an exponent with a leading zero", "f,v,r,a,b\nput,1,,1.5e+08,1.25e+09\n", plainRows, "@150000000..1250000000"},
 	{"turnpike: a client with two calls", "UniqueID,ClientID,Kind,Action\n0,3,Invocation,a\n1,3,Invocation,b\n", "", "last client 3;"},
 }

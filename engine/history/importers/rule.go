@@ -7,10 +7,11 @@ package importers
 // Rules keep two laws. A row that breaks one is still read, but with a warning that puts the verdict in doubt
 // (tabledoubts.go).
 //
-//   - No result is dropped. If the status takes the place of the cell of the output, that cell must not say more.
+//   - No result is dropped. A cell that the rule does not use must be blank, and if the status takes the place of the
+//     cell of the output, that cell must not say more.
 //   - No value is invented. A status supplies only a yes, a no, or the null of a miss. A cell that the mapping names
-//     for both the input and the output is the input if the operation requires one, and the output if it takes none.
-//     Otherwise the mapping must say which.
+//     for both the input and the output is the input if the operation returns no value, and the output if it takes
+//     none. Otherwise the mapping must say which.
 
 import (
 	"cmp"
@@ -59,6 +60,9 @@ type rule struct {
 	// inputIsInOut says that some columns for out= hold the input. resultColumns are then the others.
 	inputIsInOut  bool
 	resultColumns []column
+	// sharesInputUnasked says that the operation has both an input and a result, and that the mapping does not say for this
+	// operation that the input is in a column of the result.
+	sharesInputUnasked bool
 	// inputMayBeResult says that a filled input outranks the status, as it may be a command tag such as DELETE 0.
 	inputMayBeResult bool
 	source           outputSource
@@ -145,6 +149,14 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	out := r.m.columnsFor("out", name)
 	u.resultColumns = algo.Filter(out, func(c column) bool { return !slices.Contains(r.m.Columns("in", name), c.text) })
 	u.inputIsInOut = takesInput && len(u.resultColumns) < len(out)
+	hasOneRow := r.x != nil && r.txns == nil && r.m.columns["pair"] == nil
+	// Without a model, a result of several columns shows that an unknown operation returns a value.
+	isUnknown := u.operation.kind == opname.Other && !u.operation.HasInput && !u.operation.HasOutput
+	hasTwoValues := u.operation.hasTwoValues() || isUnknown && !u.isShared
+	// The name of an increment says what its cell is, or else divideSharedCell has asked.
+	sharesInput := !u.skipsInput && len(u.resultColumns) < len(out)
+	u.sharesInputUnasked = hasOneRow && sharesInput && r.m.ownNames[name]["in"] == "" &&
+		!u.operation.isIncrement() && hasTwoValues
 	switch {
 	case r.m.meaningOf(status) != "":
 		r.takeAnswer(u, status)

@@ -98,7 +98,7 @@ func TestAResultWithoutAReturnTimeIsInDoubt(t *testing.T) {
 		return "op,k,v,r,s,e\n" + strings.Join([]string{op, "x", in, out, "0", end}, ",") + "\n"
 	}
 	steps := func(list string) string { return `{"op":"txn","v":` + list + `,"s":0,"e":null}` + "\n" }
-	const doubt, none = "so it counts as pending, and its result", "info @0\n(end)"
+	const doubt, none = "counts as pending, so nothing checks its result", "info @0\n(end)"
 	checkTableCases(t, "f=op,in=v,invoke=s,return=e", []tableCase{
 		{"a value", "out=r", row("get", "", "7", ""), doubt},
 		{"a zero", "out=r", row("get", "", "0", ""), doubt},
@@ -110,9 +110,10 @@ func TestAResultWithoutAReturnTimeIsInDoubt(t *testing.T) {
 		{"a value beside a time that means never", "out=r,pending=-1", row("get", "", "7", "-1"), doubt},
 		{"a new count in the only column", "out=v,out.incr=v", row("incr", "77", "", ""), doubt},
 		{"a miss", "out=v,found=r", row("get", "", "false", ""), doubt},
-		{"not a zero beside an error", "out=v,error=r", row("get", "0", "reset", ""), "reset\n(end)"},
-		{"not a zero beside that time", "out=r,pending=-1", row("get", "", "0", "-1"), none},
-		{"not a word for an error", "out=r", row("get", "", "timeout", ""), none},
+		{"a zero beside an error", "out=v,error=r", row("get", "0", "reset", ""), doubt},
+		{"a word for an error", "out=r", row("get", "", "timeout", ""), doubt},
+		{"not a zero that is listed as blank", "out=r,pending=-1,blank=0", row("get", "", "0", "-1"), none},
+		{"not a dash", "out=r,blank=0", row("get", "", "-", ""), none},
 		{"not a word for null", "out=r,nil=lost", row("get", "", "lost", ""), none},
 		{"not an input in the only column", "out=v", row("put", "7", "", ""), none},
 		{"not a part of the input", "in.cas=v+r,out=r", row("cas", "6", "7", ""), none},
@@ -126,7 +127,7 @@ func TestAMissBesideASuccessMustShowInTheResult(t *testing.T) {
 	row := func(op, in, out string) string {
 		return "op,k,v,r,st,err,s,e\n" + strings.Join([]string{op, "x", in, out, "ok,NoSuchKey,0,1"}, ",") + "\n"
 	}
-	const doubt, none = "line 2 counts as ok, but it has an error", "NoSuchKey\n(end)"
+	const doubt, none = "line 2 counts as ok, so nothing checks its error", "NoSuchKey\n(end)"
 	checkTableCases(t, "f=op,key=k,in=v,out=r,error=err,invoke=s,return=e", []tableCase{
 		{"a write", "outcome=st", row("put", "1", ""), doubt},
 		{"a delete without a result", "outcome=st", row("delete", "", ""), doubt},
@@ -143,7 +144,7 @@ func TestAMissBesideASuccessMustShowInTheResult(t *testing.T) {
 	}
 	checkTableCases(t, "process=c,type=ty,f=op,in=v,out=v,error=err,outcome=st,time=t", []tableCase{
 		{"not an end that finds nothing", "unit=ns", events("get,", "null,ok,NoSuchKey"), none},
-		{"an end without a status", "unit=ns", events("put,1", ",,reset"), "line 3 has an error but no outcome"},
+		{"an end without a status", "unit=ns", events("put,1", ",,reset"), "line 3 counts as ok, so nothing checks its error"},
 		{"not a placeholder", "unit=ns", events("put,1", ",,-"), "\n(end)"},
 	})
 }
@@ -158,7 +159,7 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 		{"a status beside a column with the prefix", "time=t,outcome=answer.n+st", pair("put,1,,", ",,fail,"), "put(1) fail"},
 		{"the request's status, if its response has none", "time=t,outcome=st", pair("put,1,fail,", ",,,"), "put(1) fail"},
 		{"the order that the user gave", "time=t,outcome=st+answer.st", pair("put,1,fail,", ",,ok,"), "put(1) fail"},
-		{"an error", "time=t,error=st", pair("put,1,,", ",,reset,"), "has an error but no outcome"},
+		{"an error", "time=t,error=st", pair("put,1,,", ",,reset,"), "so nothing checks its error"},
 		{"a result in the column of inputs", "time=t,out=v", pair("setnx,1,,", ",false,,"), "setnx(1) = false ok"},
 		{"no echo of a write", "time=t,out=v", pair("put,0,,", ",0,,"), "put(0) ok @0..5\n(end)"},
 		{"an echo that may be a refusal", "time=t,out=v", pair("setnx,0,,", ",0,,"), "but it may be a refusal"},
@@ -178,15 +179,17 @@ func TestAResponseSuppliesTheResultOfItsRequest(t *testing.T) {
 	})
 }
 
-func TestAmountsThatAreAllRepeatedAreInDoubt(t *testing.T) {
-	for mapping, lastCount := range map[string]string{"unit=ns": "8", "pair=c": "8", "unit=ms": "3", "pair=c,unit=ms": "3"} {
-		log := "c,ty,op,v,t\na,call,incr,5,0\na,end,incr,5,1\na,call,incr,3,2\na,end,incr," + lastCount + ",3\n"
+func TestAResultThatRepeatsItsInputIsInDoubt(t *testing.T) {
+	for mapping, lastCount := range map[string]string{
+		"unit=ns": "8", "pair=c": "8", "unit=ms": "3", "pair=c,unit=ms": "3", "out.incr=v": "3",
+	} {
+		log := "c,ty,op,v,t\na,call,incr,5,0\na,end,incr,6,1\na,call,incr,3,2\na,end,incr," + lastCount + ",3\n"
 		_, report, err := load(log, Options{Map: "process=c,type=ty,f=op,in=v,out=v,time=t," + mapping})
 		if err != nil {
 			t.Fatal(err)
 		}
 		doubts := strings.Join(report.Doubts(remark.ColumnGuessed, spec.Violation).Texts(), "\n")
-		if strings.Contains(doubts, "each increment ends with its own amount") != (lastCount == "3") {
+		if strings.Contains(doubts, "ends with its own input") != (lastCount == "3" && mapping != "out.incr=v") {
 			t.Errorf("with %s and the last count %s, the doubts are %q", mapping, lastCount, doubts)
 		}
 	}
@@ -195,14 +198,14 @@ func TestAmountsThatAreAllRepeatedAreInDoubt(t *testing.T) {
 func TestAnUnansweredRequestIsPending(t *testing.T) {
 	const log = "ty,id,c,t,op,v,n\ncall,1,a,0,put,1,0\ncall,2,b,1,get,0,0\n"
 	checkTableCases(t, "type=ty,pair=id,process=c,f=op,in=v,out=v", []tableCase{
-		{"despite its zeros", "invoke=t,took=n", log, "put(1) info @0\nb get() info @1\n(end)"},
+		{"despite its zeros", "invoke=t,took=n,blank=0", log, "put(1) info @0\nb get() info @1\n(end)"},
 		{"without return times", "invoke=t", log, "put(1) info"},
 		{"not with a latency", "invoke=t,took=v", log, "put(1) ok @0..1"},
 		{"not if it has failed", "invoke=t,outcome=n,fail=0", log, "put(1) fail"},
 		{"a pass is in doubt if it has succeeded", "invoke=t,took=v", log, "has no response, but counts as ok"},
 		{"a success needs a return time", "invoke=t,return=answer.t,outcome=n,ok=0", log, "put answer. before the column of outcome="},
 	})
-	for mapping, isInDoubt := range map[string]bool{"took=v": true, "outcome=n,fail=0": true, "took=n": false} {
+	for mapping, isInDoubt := range map[string]bool{"took=v": true, "outcome=n,fail=0": true, "took=n,blank=0": false} {
 		_, report, err := load(log, Options{Map: "type=ty,pair=id,process=c,f=op,in=v,out=v,invoke=t," + mapping})
 		if err != nil {
 			t.Fatal(err)

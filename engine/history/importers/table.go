@@ -45,6 +45,10 @@ type tableReader struct {
 	firstStatus map[string]cell    // by operation; see checkStatus
 	lastCall    perProcess[string] // the operation that each process called last, for checkStatus
 	deriver     *deriver           // nil unless the mapping needs one
+	omissions   omissions          // see tableomitted.go
+	faults      []history.Note     // see tablefaults.go
+	// skippedCall says, by process, that skip= has left out its latest call.
+	skippedCall perProcess[bool]
 }
 
 // tableField is a name of the mapping, prepared for reading many rows.
@@ -146,6 +150,9 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 			return nil, err
 		}
 	}
+	if err := r.checkClosedHoles(); err != nil {
+		return nil, err
+	}
 	err := r.rows(func(row *tableRow) error {
 		r.watchDecimals(row)
 		return visit(row)
@@ -153,7 +160,8 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 	if err != nil {
 		return nil, err
 	}
-	err = cmp.Or(r.checkRenamed(), r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals())
+	err = cmp.Or(r.checkRenamed(), r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals(),
+		r.checkNamedUnits())
 	if err != nil {
 		return nil, err
 	}
@@ -176,15 +184,21 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 			return nil, err
 		}
 	}
+	r.finish(h)
+	return h, nil
+}
+
+// finish completes the history of a table that has been read without an error.
+func (r *tableReader) finish(h *history.Raw) {
+	r.addFaults(h) // before the rows are read again
 	r.warnOfWhatIsLeftOut()
-	r.doubtEchoedAmounts(h)
-	if isDate(r.clock.way) && !m.noClock {
+	r.doubtRepeatedInputs(h)
+	if isDate(r.clock.way) && !r.m.noClock {
 		history.CountFromFirstCall(h)
 	}
-	if m.goStructs() && m.columns["found"] == nil {
+	if r.m.goStructs() && r.m.columns["found"] == nil {
 		r.readZeroValues(h)
 	}
-	return h, nil
 }
 
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
@@ -310,7 +324,8 @@ func (r *tableReader) checkSeen() error {
 		hasEnough := !isName && len(missing) < len(r.m.columns[name])
 		// JSON may leave out of every row what failed, on which node, request ids, and hints, of which an oracle says
 		// that it found none.
-		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
+		mayBeNowhere := name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.") ||
+			name == "fault" || field == "outcome" && r.mayHaveNoErrors(missing[0])
 		if !hasEnough && !mayBeNowhere {
 			advice := likely(missing[0], r.src.firstNames(), "the first row has ")
 			isOfRequest := r.m.columns[name][0].side == requestOnly && !strings.HasPrefix(missing[0], answerPrefix+".")
@@ -712,7 +727,7 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 		if err != nil {
 			return err
 		}
-		if orNull(c.v) != history.Null {
+		if orNull(c.v) != history.Null && !(name == "error" && r.m.listsWord("blank", c.text)) {
 			*to[i] = c.text
 		}
 	}

@@ -81,6 +81,7 @@ func isColumnName(text, name string) bool {
 // csvRow adds the next row to b, unless the row is blank, a drawn rule such as "---", or the header once more, as where
 // files were joined. It returns io.EOF after the last row.
 func (s *source) csvRow(t *csvTable, b *csvBlock) error {
+	start := t.r.InputOffset()
 	record, err := t.r.Read()
 	switch {
 	case err == io.EOF:
@@ -98,9 +99,16 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 		if i < len(record) {
 			c.text = strings.TrimSpace(record[i])
 		}
+		// Spaces inside quotes belong to the text, so "a " is not "a", and "1 " is no number.
+		keepsSpaces := i < len(record) && c.text != record[i] && s.isQuoted(t, start, i)
+		if keepsSpaces {
+			c.text = record[i]
+		}
 		c.line, c.col = t.r.FieldPos(min(i, len(record)-1))
 		c.line += t.above
-		if n, end, ok := plainInt(c.text, 0); ok && end == len(c.text) {
+		if keepsSpaces && !isNested(c.text) {
+			c.v = history.String(c.text)
+		} else if n, end, ok := plainInt(c.text, 0); ok && end == len(c.text) {
 			c.v = history.Int(n)
 		} else if c.text != "" && len(c.text) <= 8 && c.text[0] >= 'A' {
 			// A word of up to 8 bytes is cheap to parse here, even if nobody asks for the column.
@@ -110,6 +118,24 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 	}
 	b.ends = append(b.ends, len(b.cells))
 	return nil
+}
+
+// isQuoted reports whether cell i of the row that was just read starts with a quote. start is the offset of the reader
+// before that row.
+func (s *source) isQuoted(t *csvTable, start int64, i int) bool {
+	rest := strings.TrimLeft(s.text[int64(len(s.text))-t.size+start:], "\r\n") // the reader skips empty lines
+	firstLine, _ := t.r.FieldPos(0)
+	line, column := t.r.FieldPos(i)
+	for range line - firstLine {
+		_, rest, _ = strings.Cut(rest, "\n")
+	}
+	return column <= len(rest) && rest[column-1] == '"'
+}
+
+// isNested reports whether a cell holds an object or a list, around which spaces mean nothing.
+func isNested(text string) bool {
+	kind := cellValue(strings.TrimSpace(text)).Kind()
+	return kind == history.KindObject || kind == history.KindArray
 }
 
 // checkWidth refuses the row that was just read if it has too many cells, or lacks one that is not optional.

@@ -82,7 +82,7 @@ func (m *Mapping) completeDerived() {
 		m.assignPairSides()
 	}
 	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" || m.words["skip"] != nil ||
-		m.word(anyOtherStatus, "ok", "fail", "info") != "" ||
+		m.words["blank"] != nil || m.word(anyOtherStatus, "ok", "fail", "info") != "" ||
 		slices.Contains(slices.Collect(maps.Values(m.ops)), "exists")
 }
 
@@ -213,6 +213,9 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		if err := d.derive(row); err != nil {
 			return err
 		}
+		if d.endsSkippedCall(row) {
+			return nil
+		}
 		if d.skips(row) {
 			r.rep.Dropped["the operation "+row.name]++
 			return nil
@@ -230,6 +233,23 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 // skips reports whether skip= names the operation of a row that has been derived.
 func (d *deriver) skips(row *tableRow) bool {
 	return row.name != "" && d.m.word(row.name, "skip") != ""
+}
+
+// endsSkippedCall must see every event. It reports whether one that names no operation ends a call that skip= has left out.
+func (d *deriver) endsSkippedCall(row *tableRow) bool {
+	if d.m.words["skip"] == nil || d.m.columns["type"] == nil {
+		return false
+	}
+	// The errors of these cells are reported when the row is read.
+	process, _ := d.get(row, "process")
+	eventType, _ := d.get(row, "type")
+	if process.process() == history.Absent {
+		return false
+	}
+	isCall := d.m.outcomeOfType(eventType.text) == "start"
+	wasSkipped := d.skippedCall.get(process.process())
+	d.skippedCall.set(process.process(), isCall && d.skips(row))
+	return wasSkipped && !isCall && row.name == ""
 }
 
 // derive sets row.name and row.derived, except for what a condition or a receipt changes.
@@ -331,7 +351,7 @@ func (d *deriver) chooseStatus(row *tableRow) error {
 			return err
 		}
 		// The later columns are read too, or they might seem to be in no row.
-		if status.text == "" && c.text != "" && c.v != history.Null {
+		if status.text == "" && c.text != "" && c.v != history.Null && !d.m.listsWord("blank", c.text) {
 			status = c
 		}
 	}

@@ -58,6 +58,7 @@ func (r *tableReader) invocation(row *tableRow, ev *event) (err error) {
 	if ev.process, ev.own.key, ev.own.in, err = r.call(row, u); err != nil {
 		return err
 	}
+	r.doubtOmittedCells(row, nil)
 	ev.own.noIn = ev.own.in == history.Absent
 	if ev.process == history.Absent {
 		return r.fail(cell{line: int(row.line)}, "process", "the row names no process")

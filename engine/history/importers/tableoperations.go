@@ -1,5 +1,11 @@
 package importers
 
+import (
+	"strings"
+
+	"pinyon/internal/opname"
+)
+
 // What a cell means depends on the operation of its row: one column may hold the input of an add and the result of a
 // remove. This file answers such questions from the chosen model, and otherwise from the operation's name.
 
@@ -40,6 +46,27 @@ func (r *tableReader) takesNoInput(operation *resolved) bool {
 	isDeclared := operation.HasOutput && !operation.HasInput && !operation.kind.ReturnsNoValue()
 	return isDeclared || operation.kind.Finds() ||
 		operation.squeezed == "incrementandget" || operation.squeezed == "decrementandget"
+}
+
+// hasTwoValues reports whether the operation may take a value and return one, so that a single cell may be either.
+func (op *resolved) hasTwoValues() bool {
+	answersYesOrNo := op.kind.IsConditional() || op.kind.ReturnsNoValue() || op.succeedsByEcho()
+	isToldByForm := op.kind == opname.Transaction || isScan(op.Name)
+	hasBoth := op.HasInput && op.HasOutput || op.kind == opname.Receive || op.Name == "swap"
+	return hasBoth && !answersYesOrNo && !isToldByForm
+}
+
+// NeedsOwnCell reports whether a mapping that has one column for inputs and outputs must say which of the two the
+// operation f has there. vocabulary may be nil.
+func NeedsOwnCell(f string, vocabulary Vocabulary) bool {
+	op := (&resolver{vocabulary: vocabulary}).resolve(f)
+	return op.hasTwoValues() && !op.isIncrement() && !op.kind.Finds()
+}
+
+// isIncrement reports whether the operation has a name such as incr or decr-by.
+func (op *resolved) isIncrement() bool {
+	_, isListed := amountNames[strings.TrimSuffix(op.squeezed, "by")]
+	return isListed
 }
 
 // amountNames lists the operations whose input is optional, so that one value may be either the amount or the new

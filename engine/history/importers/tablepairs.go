@@ -113,12 +113,18 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 			return err
 		}
 		direction, err := r.get(&row, "direction")
+		isRequest := r.m.word(direction.text, "start") != ""
 		switch {
 		case err != nil:
 			return err
+		case r.hasSkippedName(&row) && (id.v == history.Absent || !isRequest && waiting[id.v] == nil):
+			requests = append(requests, &row) // it is counted when it is left out
 		case id.v == history.Absent:
 			return r.fail(id, "pair", "the row has nothing by which to pair a request with its response")
-		case r.m.word(direction.text, "start") != "":
+		case isRequest:
+			if err := r.checkIDIsFree(&row, waiting[id.v], id); err != nil {
+				return err
+			}
 			requests = append(requests, &row)
 			waiting[id.v] = &row
 		case waiting[id.v] == nil:
@@ -136,23 +142,69 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 	return err
 }
 
-// operationRows calls visit with each row of the file, except for the other messages of a log, which name no operation.
-// skip= must list those by their type, which is empty if they have none.
+// checkIDIsFree refuses a request whose id is that of another client's request, which still awaits its response. Nothing
+// would tell whose the next response is. waiting is the request that has the id, or nil.
+func (r *tableReader) checkIDIsFree(request, waiting *tableRow, id cell) error {
+	if waiting == nil {
+		return nil
+	}
+	// The errors of these cells are reported when the rows are read.
+	client, _ := r.get(request, "process")
+	other, _ := r.get(waiting, "process")
+	if client.process() == other.process() {
+		return nil
+	}
+	return r.fail(id, "pair", "another client's request on line %d has the same id, and no response yet; if each client "+
+		"numbers its own requests, write pair=%s+%s", waiting.line, r.m.joined("process"), r.m.joined("pair"))
+}
+
+// operationRows calls visit with each row of the file, except for faults and the other messages of a log. Those name no
+// operation, and skip= must list them by their type, unless they cannot end a call.
 func (r *tableReader) operationRows(visit func(*tableRow) error) error {
 	maySkip := r.m.words["skip"] != nil
+	hasFaults := r.m.columns["fault"] != nil
 	isNameless := func(row *tableRow) bool { return r.m.columns["f"] != nil && r.firstText(row, "f", "steps") == "" }
+	isMessage := func(row *tableRow) bool { return isNameless(row) && !r.mayEndCall(row) }
+	isOfSkippedType := func(row *tableRow) bool {
+		eventType := r.firstText(row, "type", "direction")
+		return maySkip && eventType != "" && r.m.word(eventType, "skip") != "" && isNameless(row)
+	}
+	r.faults = nil // the rows may be read several times
 	return r.src.rows(r.checkNames, func(row *tableRow) error {
-		if maySkip && isNameless(row) && r.m.word(r.firstText(row, "type", "direction"), "skip") != "" {
-			r.skipRow(row)
+		if hasFaults && (isMessage(row) || isOfSkippedType(row) || r.hasSkippedName(row)) {
+			if isFault, err := r.readFault(row); isFault {
+				return err
+			}
+		}
+		if isKnown := isOfSkippedType(row); isKnown || maySkip && r.m.word("", "skip") != "" && isMessage(row) {
+			r.skipRow(row, isKnown)
 			return nil
 		}
 		err := visit(row)
-		if err != nil && err != errEnough && isNameless(row) && r.firstText(row, "type", "direction") == "" {
+		if err != nil && err != errEnough && isMessage(row) {
 			return r.fail(cell{line: int(row.line)}, "f", "the row names no operation; if such rows are other "+
 				"messages of the log, leave them out with an empty skip= in the mapping")
 		}
 		return err
 	})
+}
+
+// hasSkippedName reports whether skip= lists the operation of a row.
+func (r *tableReader) hasSkippedName(row *tableRow) bool {
+	if r.m.words["skip"] == nil {
+		return false
+	}
+	name := r.firstText(row, "f")
+	return name != "" && r.m.word(name, "skip") != ""
+}
+
+// mayEndCall reports whether a row has a type, and what would join it with a call.
+func (r *tableReader) mayEndCall(row *tableRow) bool {
+	joinedBy := "process"
+	if r.m.columns["pair"] != nil {
+		joinedBy = "pair"
+	}
+	return r.firstText(row, "type", "direction") != "" && r.firstText(row, joinedBy) != ""
 }
 
 // firstText returns the text of the first cell that a row fills for any of the names, or "".
@@ -169,14 +221,14 @@ func (r *tableReader) firstText(row *tableRow, names ...string) string {
 }
 
 // skipRow counts a row that names no operation. Its text cannot show whether it is a harmless message or an operation
-// in another notation, so unless skip= names its type, the user must say that.
-func (r *tableReader) skipRow(row *tableRow) {
+// in another notation, so the user must say that, unless its type isKnown from skip=.
+func (r *tableReader) skipRow(row *tableRow, isKnown bool) {
 	// The rows may be read several times, and several may share a line.
 	if row.line > r.lastSkipped {
 		r.lastSkipped = row.line
 		r.rep.skip(row.line, "no "+r.m.joined("f"))
 	}
-	if r.firstText(row, "type", "direction") == "" && (r.unknown == nil || row.line > r.unknown[len(r.unknown)-1]) {
+	if !isKnown && (r.unknown == nil || row.line > r.unknown[len(r.unknown)-1]) {
 		r.unknown = append(r.unknown, row.line)
 	}
 }
@@ -185,7 +237,7 @@ func (r *tableReader) skipRow(row *tableRow) {
 // Otherwise it returns an empty cell.
 func (r *tableReader) statusOfResponse(row *tableRow) (cell, error) {
 	direction, _ := r.get(row.answer, "direction") // an error was reported when the rows were paired
-	switch word := r.m.outcomeWord(direction.text, "end"); {
+	switch word := r.m.typeWord(direction.text, "end"); {
 	case word == "fail", word == "info":
 	case word == "end", r.m.columnsFor("outcome", row.name) != nil:
 		return cell{line: int(row.line)}, nil

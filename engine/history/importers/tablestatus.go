@@ -85,6 +85,9 @@ func (m *Mapping) listedStatus(kind rowKind) (status, outcome string) {
 		return notFoundStatus, "ok"
 	}
 	outcome = m.outcomeWord(kind.status)
+	if outcome == "fail" && !m.listsWord("fail", kind.status) && m.listsWord("info", anyOtherStatus) {
+		outcome = "" // the user has said that an error which is not listed may have had an effect
+	}
 	// The mapping's word for any other status must not erase an answer.
 	if outcome != "" || kind.status == "" || kind.statusIsNull || m.meaningOf(kind.status) != "" {
 		return kind.status, outcome
@@ -110,9 +113,9 @@ func (m *Mapping) outcomeOfType(eventType string) string {
 	if m.columns["type"] == nil {
 		return ""
 	}
-	word := m.outcomeWord(eventType, "start", "end")
+	word := m.typeWord(eventType, "start", "end")
 	// Beside a column of outcomes, a type such as "done" says only that the call ended, unless the mapping says more.
-	if word == "ok" && m.columns["outcome"] != nil && m.words["ok"] == nil {
+	if word == "ok" && m.columns["outcome"] != nil && !m.listsWord("ok", eventType) && m.answerWord(eventType) == "" {
 		return "end"
 	}
 	return word

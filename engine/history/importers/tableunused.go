@@ -41,6 +41,17 @@ func (s *source) checkUnused(unused []column, isHeader func(names []string) erro
 		likely(missing[0].text, names, "the first row has "))
 }
 
+// checkClosedHoles returns an error if a hole that unused=* has answered asks about no column, but about a status.
+func (r *tableReader) checkClosedHoles() error {
+	for _, c := range r.m.closedHoles {
+		if r.src.checkUnused([]column{c}, r.checkNames) != nil {
+			return r.src.errorOn(1, "the hole %s=%s is about no column, so unused=* does not answer it; replace the ? by "+
+				"your answer", Hole, orNone(c.text))
+		}
+	}
+	return nil
+}
+
 // has reports whether a row has a column, even if its cell is empty. In a list, as for steps=, any element may have it.
 func (r *tableRow) has(c column) bool {
 	found, err := r.find(c)

@@ -11,52 +11,8 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
-	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 )
-
-// roles has the names that give a column its role, in the order of a draft. The role "value" stands for the input and
-// the output. docs/reference/log-formats.md publishes this list.
-var roles = []struct{ role, names string }{
-	{"process", "process client client_id thread session worker"},
-	{"node", "node"},
-	{"txn", "txn"},
-	{"f", "f op operation method cmd command"},
-	{"key", "key"},
-	{"in", "in input arg argument"},
-	{"out", "out output result reply answer response"},
-	{"value", "value val"},
-	{"invoke", "invoke start begin call"},
-	{"return", "return end"},
-	{"outcome", "outcome status"},
-	{"error", "error"},
-}
-
-// fieldOf returns the last part of the path of a column.
-func fieldOf(column string) string { return column[strings.LastIndex(column, ".")+1:] }
-
-// cutUnit splits a name such as start_ms. Without such a suffix, unit is "".
-func cutUnit(column string) (name, unit string) {
-	name = strings.ToLower(fieldOf(column))
-	for _, unit := range []string{"ns", "us", "ms", "s"} {
-		if rest, hasUnit := strings.CutSuffix(name, "_"+unit); hasUnit {
-			return rest, unit
-		}
-	}
-	return name, ""
-}
-
-// roleOf returns the role that the name of a column says, or "".
-func roleOf(column string) string {
-	name, unit := cutUnit(column)
-	isName := func(known string) bool { return opname.Squeeze(known) == opname.Squeeze(name) }
-	for _, r := range roles {
-		if slices.ContainsFunc(strings.Fields(r.names), isName) && (unit == "" || r.role == "invoke" || r.role == "return") {
-			return r.role
-		}
-	}
-	return ""
-}
 
 // isInside reports whether a name is a path into the column outer. It is none if it only looks so, as a header may.
 func (d *Draft) isInside(name, outer string) bool {
@@ -68,10 +24,10 @@ func (d *Draft) isInside(name, outer string) bool {
 // A value is always whole, but a request may hold the operation and its key too, and a response its status.
 func (d *Draft) standsForItself(column string) bool {
 	fields := algo.Filter(d.sample.Columns, func(field string) bool { return d.isInside(field, column) })
-	role := roleOf(column)
+	role := logtext.RoleOf(column)
 	describesCall := func(field string) bool {
-		own := roleOf(field)
-		isStatus := role == "out" && own == "outcome" && !d.isFieldOfInput(fieldOf(field))
+		own := logtext.RoleOf(field)
+		isStatus := role == "out" && own == "outcome" && !d.isFieldOfInput(logtext.FieldOf(field))
 		return slices.Contains([]string{"f", "key", "value"}, own) || isStatus
 	}
 	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
@@ -81,7 +37,7 @@ func (d *Draft) standsForItself(column string) bool {
 // isFieldOfInput reports whether the inputs have a field of this name. In an output, it is then part of the stored data.
 func (d *Draft) isFieldOfInput(name string) bool {
 	return slices.ContainsFunc(d.sample.Columns, func(column string) bool {
-		return slices.Contains([]string{"in", "value"}, roleOf(column)) && d.Has(column+"."+name)
+		return slices.Contains([]string{"in", "value"}, logtext.RoleOf(column)) && d.Has(column+"."+name)
 	})
 }
 
@@ -147,15 +103,15 @@ func (d *Draft) assignColumns() (left []string) {
 	}
 	// If reads fill a column called value, then one called result may be their status.
 	hasValueOfRead := func(column string) bool {
-		return roleOf(column) == "value" && slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads)
+		return logtext.RoleOf(column) == "value" && slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads)
 	}
-	for _, r := range roles {
-		if r.role == "out" && slices.ContainsFunc(left, hasValueOfRead) {
+	for _, r := range logtext.Roles {
+		if r.Role == "out" && slices.ContainsFunc(left, hasValueOfRead) {
 			continue
 		}
-		named := algo.Filter(left, func(column string) bool { return roleOf(column) == r.role })
-		uses := []string{r.role}
-		if r.role == "value" {
+		named := algo.Filter(left, func(column string) bool { return logtext.RoleOf(column) == r.Role })
+		uses := []string{r.Role}
+		if r.Role == "value" {
 			uses = []string{"in", "out"}
 		}
 		for _, role := range algo.Filter(uses, d.isOpen) {
@@ -164,8 +120,11 @@ func (d *Draft) assignColumns() (left []string) {
 			}
 		}
 	}
+	if types := algo.Filter(left, d.hasJepsenTypes); len(types) == 1 && d.isOpen("type") {
+		take("type", types[0])
+	}
 	for _, hint := range d.given.Hints {
-		named := algo.Filter(left, func(column string) bool { return fieldOf(column) == hint })
+		named := algo.Filter(left, func(column string) bool { return logtext.FieldOf(column) == hint })
 		if len(named) == 1 && d.isOpen("hint."+hint) {
 			take("hint."+hint, named[0])
 		}
@@ -177,6 +136,13 @@ func (d *Draft) assignColumns() (left []string) {
 	return left
 }
 
+// hasJepsenTypes reports whether a column has only the four types of Jepsen's events, among them calls and ends.
+func (d *Draft) hasJepsenTypes(column string) bool {
+	texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return r.Text(column) })
+	isType := func(text string) bool { return slices.Contains([]string{"invoke", "ok", "fail", "info"}, text) }
+	return len(texts) > 1 && slices.Contains(texts, "invoke") && algo.All(texts, isType)
+}
+
 // assignUnits gives the times the units that end their names. It asks for the unit of any other fractions.
 func (d *Draft) assignUnits() {
 	var units, assignments []string
@@ -185,7 +151,7 @@ func (d *Draft) assignUnits() {
 		if len(columns) != 1 || d.mapping.Has("unit") || d.mapping.Has("unit."+role) {
 			continue
 		}
-		if _, unit := cutUnit(columns[0]); unit != "" {
+		if _, unit := logtext.CutUnit(columns[0]); unit != "" {
 			units = append(units, unit)
 			assignments = append(assignments, "unit."+role+"="+unit)
 		} else if rows := d.rowsThatFill(columns[0]); len(rows) > 0 && isFraction(rows[0].Text(columns[0])) {
@@ -210,7 +176,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 	allOperations := distinct(d.sample.Rows, d.operationOf)
 	for _, column := range columns {
 		rows := d.rowsThatFill(column)
-		if len(rows) == 0 {
+		if len(rows) == 0 || d.mapping.LeavesRestUnused() {
 			continue
 		}
 		if column == "" {
@@ -234,7 +200,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 		mayFail := slices.IndexFunc(texts, func(text string) bool {
 			return importers.DefaultMeaning(text) == "fail" && cell(column, text) == text
 		})
-		_, unit := cutUnit(column)
+		_, unit := logtext.CutUnit(column)
 		switch mayBeTime := slices.Contains(answers, "took") && !d.mapping.Has("unit"); {
 		case mayFail >= 0 && rows[0].Cell(column).Kind() != history.KindBool:
 			about += fmt.Sprintf(" (if it is the status, list each word under ok=, fail= or info=; "+
@@ -284,8 +250,11 @@ func (d *Draft) rolesFor(column string, value history.Value, operations []string
 	if operations == nil && value.Kind() != history.KindBool && d.isOpen("request") {
 		answers = append(answers, "request")
 	}
+	if d.isOpen("fault") && slices.ContainsFunc(d.rowsThatFill(column), d.lacksOperation) && value.Kind() == history.KindString && !isNumeric {
+		answers = append(answers, "fault")
+	}
 	if isNumeric {
-		answers = append(answers, "hint."+logtext.Escape(fieldOf(column)))
+		answers = append(answers, "hint."+logtext.Escape(logtext.FieldOf(column)))
 	}
 	return append(answers, "unused")
 }

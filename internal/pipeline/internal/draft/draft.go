@@ -92,6 +92,7 @@ func New(paths []string, given Given) (*Draft, error) {
 		d.askAboutOperations()
 		d.askAboutStatuses()
 		d.askAboutMisses()
+		d.askAboutFillers()
 	}
 	return d, nil
 }

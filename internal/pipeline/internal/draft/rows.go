@@ -40,7 +40,12 @@ func (d *Draft) operationOf(r importers.SampleRow) string {
 
 // lacksOperation reports whether a row should name an operation, but does not. An event that ends a call need not.
 func (d *Draft) lacksOperation(r importers.SampleRow) bool {
-	return d.mapping.Has("f") && !d.mapping.Has("type") && d.operationOf(r) == ""
+	joinedBy := "process"
+	if d.mapping.Has("pair") {
+		joinedBy = "pair"
+	}
+	mayEndCall := d.mapping.Has("type") && (!d.mapping.Has(joinedBy) || d.text(r, joinedBy) != "")
+	return d.mapping.Has("f") && !mayEndCall && d.operationOf(r) == "" && d.text(r, "fault") == ""
 }
 
 // operations returns those of the model, or of all built-in models if none was named. A program need not list any.
@@ -103,9 +108,10 @@ func (d *Draft) askAboutOperations() {
 		f := d.mapping.Operation(recorded)
 		at := indexOf(f, known)
 		mayBeStatement := importers.StatementName(f) != "" && (d.given.Model == nil || d.given.Model.NeverSplit)
+		nameless := slices.IndexFunc(rows, d.lacksOperation)
 		switch {
-		case d.lacksOperation(rows[0]) && !d.mapping.Has("skip"):
-			d.askWhether("skip", "", "rows without an operation, as on "+d.place(rows[0])+
+		case nameless >= 0 && !d.mapping.Has("skip"):
+			d.askWhether("skip", "", "rows without an operation, as on "+d.place(rows[nameless])+
 				". Leaving them out also takes --allow lines-skipped. If they are log messages and not responses")
 		case f == "":
 		case at < 0 && known != nil && !mayBeStatement:
@@ -148,12 +154,13 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	squeezed := opname.Squeeze(f)
 	counts := !hasUnknownShape && (strings.HasPrefix(squeezed, "inc") || strings.HasPrefix(squeezed, "dec"))
 	saysAmount, saysReply := strings.HasSuffix(squeezed, "by"), strings.HasSuffix(squeezed, "get")
+	mayBeEither := hasUnknownShape && opname.KindOf(f) == opname.Other || importers.NeedsOwnCell(f, d.given.Vocabulary)
 	switch {
 	case counts && !saysReply && len(given) == 0 && !d.wasComplete && d.assumed == "":
 		d.ask(question{hole: "in." + name + "=" + importers.Hole, about: fmt.Sprintf(
 			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", example(recorded), d.place(rows[0]))})
 	case len(given) == 0:
-	case isShared && (counts && !saysAmount && !saysReply || hasUnknownShape && opname.KindOf(f) == opname.Other):
+	case isShared && (counts && !saysAmount && !saysReply || mayBeEither):
 		rest := "." + name + "=" + logtext.Escape(in[0])
 		d.ask(question{hole: importers.Hole + rest, answers: []string{"in", "out"}, standIn: "in" + rest,
 			about: fmt.Sprintf("a cell of %s, as in %s", example(recorded), d.cite(given[0], in[0]))})

@@ -56,6 +56,10 @@ func (d *Draft) askAboutStatuses() {
 		isError := slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "error") == status })
 		isBeyondStar := status == "" || importers.DefaultMeaning(status) != "" // a * would not stand for it
 		meaning := meaningOf(status)
+		isOnlyType := !slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "outcome") != "" })
+		if isOnlyType && slices.Contains([]string{"invoke", "ok", "fail", "info"}, status) {
+			continue // Jepsen's types need no assignment
+		}
 		// The user's own words for a meaning replace the default ones.
 		isSelfEvident := meaning != "" && !(isError && meaning == "ok") && !(d.wasComplete && stated.Has(meaning))
 		switch {
@@ -104,6 +108,34 @@ func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
 		q.answers = []string{"ok", "missing", "fail"}
 	}
 	d.ask(q)
+}
+
+// askAboutFillers asks about the texts that may only fill a cell: one such as "none" in the column of errors, and a result
+// in a row that has neither a status nor a return time.
+func (d *Draft) askAboutFillers() {
+	asked := 0
+	ask := func(text, about string) {
+		isKnown := text == "" || text == "-" || d.mapping.Meaning("", text) != ""
+		if !isKnown && asked < maxAlike && redact.Recorded(text) == text {
+			asked++
+			d.askWhether("blank", logtext.Escape(text), about+". If it only fills the cell")
+		}
+	}
+	hasNoError := func(r importers.SampleRow) bool {
+		isError := slices.ContainsFunc(algo.Map(d.mapping.Columns("error", ""), r.Cell), importers.IsError)
+		return !isError && d.text(r, "error") != d.statusOf(r)
+	}
+	byError := func(r importers.SampleRow) string { return d.text(r, "error") }
+	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasNoError), byError) {
+		ask(byError(rows[0]), "an error on "+d.place(rows[0]))
+	}
+	isUnansweredRead := func(r importers.SampleRow) bool {
+		return d.onlyReads(r) && d.statusOf(r) == "" && !d.hasReturned(r) && !d.mapping.Has("type")
+	}
+	byResult := func(r importers.SampleRow) string { return d.text(r, "out") }
+	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, isUnansweredRead), byResult) {
+		ask(byResult(rows[0]), "the result of a call without a return time, on "+d.place(rows[0]))
+	}
 }
 
 // findOtherStatuses adds to the outcome the columns that show a problem in a row which would count as a success. That

@@ -38,6 +38,7 @@ var meanings = []struct{ answer, meaning string }{
 	{"txn", "the transaction of an SQL statement"},
 	{"outcome", "the status; add all its words, as in ok=200|204,missing=404,fail=DENIED,info=LOST"},
 	{"error", "the message of an error; if no other column shows the failure, answer outcome instead"},
+	{"fault", "the text of a row that is no operation, such as \"killed n2\", for reports to show"},
 	{"request", "the id by which the store recognizes a retry"},
 	{"hint.", "a number from the store, for --oracle"},
 	{"unused", "it does not bear on any result"},
@@ -50,6 +51,9 @@ var meanings = []struct{ answer, meaning string }{
 	{"info", "it may have taken effect; answer this if you are unsure about a write"},
 }
 
+// manyColumns is the number of open columns from which it is worth knowing how to answer all at once.
+const manyColumns = 3
+
 // Text returns the user's command with the draft as its mapping, and then the questions. The other arguments come from
 // reading the table with Trial: the model that was inferred, or "", and what was refused, or nil.
 func (d *Draft) Text(given commandline.Line, model string, refusal error) string {
@@ -59,6 +63,9 @@ func (d *Draft) Text(given commandline.Line, model string, refusal error) string
 	} else {
 		lines = append(lines, "Replace each ? by your answer, and run that command:")
 		lines = slices.Concat(lines, d.questionLines(), d.legend())
+	}
+	if len(d.openColumns) >= manyColumns {
+		lines = append(lines, "To leave several columns unused, keep their holes, and add unused=* to the mapping.")
 	}
 	if names := d.modelsToName(); len(names) > 0 && model == "" {
 		lines = append(lines, "Add --model, which tells what these operations take and return. Choose from "+oneOf(names)+".")

@@ -318,34 +318,16 @@
   new: 'case false:'
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
-- rule: A zero without a return time is a result, unless the row says that no answer came.
-  file: tabledoubts.go
-  old: 'returned.text != "" || '
-  new: 'returned.line >= 0 || '
-  test: TestAResultWithoutAReturnTimeIsInDoubt
-
 - rule: A step that has read something is a result.
   file: tabledoubts.go
   old: '!hasReadValue(out.v) && '
   new: ''
   test: TestAResultWithoutAReturnTimeIsInDoubt
 
-- rule: A result that is joined with an input is a result.
-  file: tabledoubts.go
-  old: ' && algo.All(u.resultColumns, isEmpty)'
-  new: ' && (algo.All(u.resultColumns, isEmpty) || true)'
-  test: TestAResultWithoutAReturnTimeIsInDoubt
-
-- rule: An error beside a success is in doubt.
-  file: tabledoubts.go
-  old: 'case u.outcome == evOK && !u.saysNo():'
-  new: 'case false:'
-  test: TestAMissBesideASuccessMustShowInTheResult
-
 - rule: A miss beside a success is in doubt unless the result shows it.
   file: tabledoubts.go
-  old: ' && r.showsMiss(row, u)'
-  new: ''
+  old: 'errorSaysMissing && r.showsMiss(row, u)'
+  new: 'errorSaysMissing'
   test: TestAMissBesideASuccessMustShowInTheResult
 
 - rule: A value beside a miss is in doubt.
@@ -389,12 +371,6 @@
   old: 'if row.isUnanswered() && u.outcome != evInfo {'
   new: 'if false {'
   test: TestAnUnansweredRequestIsPending
-
-- rule: Increments that all end with their own amounts are in doubt.
-  file: tabledoubts.go
-  old: 'if echoes > 0 {'
-  new: 'if echoes < 0 {'
-  test: TestAmountsThatAreAllRepeatedAreInDoubt
 
 - rule: A paired response of type fail is a failure.
   file: tablepairs.go
@@ -669,3 +645,69 @@
   old: 'text = redact.Recorded('
   new: 'text = strings.Clone('
   test: TestSkippedLineLosesItsPasswordBeforeItIsCut
+
+- rule: A result that is joined with an input is a result.
+  file: tabledoubts.go
+  old: 'return part.text == ""'
+  new: 'return part.line >= 0'
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: Only the mapping makes a zero blank.
+  file: tabledoubts.go
+  old: '|| c.text == "-" ||'
+  new: '|| c.text == "-" || c.text == "0" ||'
+  test: TestAResultWithoutAReturnTimeIsInDoubt
+
+- rule: An error beside a success is in doubt.
+  file: tabledoubts.go
+  old: 'if !r.m.listsWord("ok", message.text) {'
+  new: 'if false {'
+  test: TestAMissBesideASuccessMustShowInTheResult
+
+- rule: A result that equals its input in one column is in doubt.
+  file: tabledoubts.go
+  old: 'if !hasTwoRows || r.txns != nil'
+  new: 'if hasTwoRows || r.txns != nil'
+  test: TestAResultThatRepeatsItsInputIsInDoubt
+
+- rule: A column of results is the input too only if the mapping says so.
+  file: tabledoubts.go
+  old: 'if !u.sharesInputUnasked ||'
+  new: 'if true ||'
+  test: TestNoCellIsChangedOrGivenToAnotherCall
+
+- rule: A violation does not rest on a default word for a failure.
+  file: tabledoubts.go
+  old: 'if isDefined ||'
+  new: 'if isDefined || true ||'
+  test: TestOnlyTheUserSaysThatAnErrorHadNoEffect
+
+- rule: A status that the mapping leaves out is in doubt.
+  file: tableomitted.go
+  old: 'if u == nil || !saysProblem {'
+  new: 'if u == nil || saysProblem {'
+  test: TestAMappingIsHeldAgainstTheNamesOfItsColumns
+
+- rule: A time is not read in another unit than its name says.
+  file: tableomitted.go
+  old: 'if isGiven || !algo.All(times, isScaledAlike) {'
+  new: 'if isGiven && !algo.All(times, isScaledAlike) {'
+  test: TestATimeHasTheUnitThatItsNameSays
+
+- rule: A misspelt column of outcomes is refused.
+  file: tableomitted.go
+  old: 'suggest.Closest(column, others) == ""'
+  new: 'suggest.Closest(column, others) != "?"'
+  test: TestALogWithoutErrorsTakesTheMappingForErrors
+
+- rule: A quoted cell keeps its spaces.
+  file: tablecsv.go
+  old: '&& s.isQuoted(t, start, i)'
+  new: '&& !s.isQuoted(t, start, i)'
+  test: TestNoCellIsChangedOrGivenToAnotherCall
+
+- rule: A response does not go to the request of another client.
+  file: tablepairs.go
+  old: 'client.process() == other.process()'
+  new: 'client.process() != other.process()'
+  test: TestNoCellIsChangedOrGivenToAnotherCall
