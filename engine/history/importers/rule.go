@@ -150,8 +150,9 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	u.resultColumns = algo.Filter(out, func(c column) bool { return !slices.Contains(r.m.Columns("in", name), c.text) })
 	u.inputIsInOut = takesInput && len(u.resultColumns) < len(out)
 	hasOneRow := r.x != nil && r.txns == nil && r.m.columns["pair"] == nil
-	// Without a model, a result of several columns shows that an unknown operation returns a value.
-	isUnknown := u.operation.kind == opname.Other && !u.operation.HasInput && !u.operation.HasOutput
+	// Without a model, a name such as poll does not tell whether the operation takes an input.
+	isUnknown := !u.operation.HasInput && !u.operation.HasOutput &&
+		(u.operation.kind == opname.Other || u.operation.kind == opname.Take)
 	hasTwoValues := u.operation.hasTwoValues() || isUnknown && !u.isShared
 	// The name of an increment says what its cell is, or else divideSharedCell has asked.
 	sharesInput := !u.skipsInput && len(u.resultColumns) < len(out)
