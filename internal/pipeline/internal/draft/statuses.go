@@ -121,13 +121,12 @@ func (d *Draft) askAboutFillers() {
 			d.askWhether("blank", logtext.Escape(text), about+". If it only fills the cell")
 		}
 	}
-	hasNoError := func(r importers.SampleRow) bool {
-		isError := slices.ContainsFunc(algo.Map(d.mapping.Columns("error", ""), r.Cell), importers.IsError)
-		return !isError && d.text(r, "error") != d.statusOf(r)
-	}
-	byError := func(r importers.SampleRow) string { return d.text(r, "error") }
-	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasNoError), byError) {
-		ask(byError(rows[0]), "an error on "+d.place(rows[0]))
+	for _, column := range d.mapping.Columns("error", "") {
+		textOf := func(r importers.SampleRow) string { return r.Text(column) }
+		tellsOfNoError := func(r importers.SampleRow) bool { return !importers.IsError(r.Cell(column)) && textOf(r) != d.statusOf(r) }
+		for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, tellsOfNoError), textOf) {
+			ask(textOf(rows[0]), "an error on "+d.place(rows[0]))
+		}
 	}
 	isUnansweredRead := func(r importers.SampleRow) bool {
 		return d.onlyReads(r) && d.statusOf(r) == "" && !d.hasReturned(r) && !d.mapping.Has("type")
