@@ -42,7 +42,7 @@ type Options struct {
 
 	Format string    // see importers.Formats; default: detected
 	Map    string    // the columns of a table, see importers.Mapping
-	Keyed  string    // whether values are [key value]: "auto", "yes", "no", or "field" for Jepsen's field key
+	Keyed  string    // whether values are [key value]: "auto", "yes", "no", or "field" or "field:NAME" for a field of Jepsen's events
 	Order  string    // what orders events: "file" or "time"
 	Strict bool      // reject a process that continues after a pending operation
 	Stdin  io.Reader // what the path "-" reads; default os.Stdin

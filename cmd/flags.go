@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/redact"
 	"pinyon/models"
 )
@@ -49,8 +50,9 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"say which columns of a table hold what; in most formats, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	cli.AddChoice(fs, &f.options.Keyed, "keyed", "auto",
-		"whether the values in an imported history are [key value] pairs, or have their key in the field key",
-		"auto", "yes", "no", "field")
+		"whether the values in an imported history are [key value] pairs, or have their key in the field key "+
+			"(write field:NAME for another field)",
+		"auto", "yes", "no", "field").IsValid = settings.NamesFields
 	fs.StringVar(&f.init, "init", "",
 		"the initial value of each object as JSON, or @FILE to read that from a file, or unknown "+
 			"(default: from the header, the format or the model)")

@@ -36,6 +36,7 @@ type File struct {
 	Answers        string            `json:"answers,omitempty"` // what results were stated to mean
 	// KeyedByField says that the field key of Jepsen's events names their key.
 	KeyedByField bool   `json:"keyed_by_field,omitempty"`
+	Keyed        string `json:"keyed,omitempty"` // the flag --keyed, if it names other fields
 	NilRead      string `json:"nil_read,omitempty"`
 	Level        string `json:"level"` // its full name, without oracles
 	// LevelText is the file that defines a level per operation. Whoever reads the

@@ -166,14 +166,13 @@ func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 	}
 }
 
-func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
+func TestADryRunListsAJepsenKeyFieldAsUnused(t *testing.T) {
 	path := tableFile(t, "{:process 0, :type :invoke, :f :write, :value 1, :key 7}\n"+
 		"{:process 0, :type :ok, :f :write, :value 1, :key 7}\n")
 	o := pipeline.Options{Model: "register"}
 	o.Parse.Format = "jepsen-edn"
 	d, err := pipeline.DryRun(t.Context(), path, o)
-	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil ||
-		!strings.Contains(text, "has the field :key") {
+	if text := fmt.Sprint(d.Unused); err != nil || !strings.Contains(text, "[key]") {
 		t.Errorf("got %v and\n%s", err, text)
 	}
 }

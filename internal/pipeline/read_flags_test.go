@@ -28,7 +28,10 @@ func TestFlagsMustNameWhatTheFileHas(t *testing.T) {
 		{table, pinyon.Options{Map: "unused=nots"}, `"nots" of unused=`},
 		{objects, pinyon.Options{Map: mapping + "unused=trace.id"}, ""},
 		{objects, pinyon.Options{Map: mapping + "unused=trace.span"}, `"trace.span" of unused=`},
-		{events, pinyon.Options{Map: "unused=node"}, "apply only to a table"},
+		{events, pinyon.Options{Map: "unused=node"}, ""},
+		{events, pinyon.Options{Map: "pending=-1"}, "apply only to a table"},
+		{events, pinyon.Options{Keyed: "field:tenant"}, `no operation has a field "tenant"`},
+		{events, pinyon.Options{Keyed: "field:"}, "expected one of auto, yes, no, field, field:NAME"},
 		{events, pinyon.Options{Keyed: "field"}, `no operation has a field "key"`},
 		{table, pinyon.Options{Map: mapping + "unused=note", Keyed: "field"}, `no operation has a field "key"`},
 	} {

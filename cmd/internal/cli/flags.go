@@ -50,12 +50,16 @@ func (s *Single) Set(value string) error {
 type Choice struct {
 	value *string  // the word that was given, or the default
 	Words []string // the words that are allowed
+	// IsValid, if set, reports whether a value that is not among the Words is allowed too.
+	IsValid func(string) bool
 }
 
 // AddChoice defines a Choice flag. Its help is usage, followed by the allowed words.
-func AddChoice(fs *pflag.FlagSet, value *string, name, defaultValue, usage string, words ...string) {
+func AddChoice(fs *pflag.FlagSet, value *string, name, defaultValue, usage string, words ...string) *Choice {
 	*value = defaultValue
-	fs.Var(&Choice{value: value, Words: words}, name, usage+": "+strings.Join(words, ", "))
+	choice := &Choice{value: value, Words: words}
+	fs.Var(choice, name, usage+": "+strings.Join(words, ", "))
+	return choice
 }
 
 func (c *Choice) String() string { return *c.value }
@@ -65,7 +69,7 @@ func (c *Choice) Type() string { return "" }
 
 // Set accepts one of the allowed words, and otherwise suggests the closest.
 func (c *Choice) Set(word string) error {
-	if slices.Contains(c.Words, word) {
+	if slices.Contains(c.Words, word) || c.IsValid != nil && c.IsValid(word) {
 		*c.value = word
 		return nil
 	}

@@ -334,6 +334,7 @@ func (b *builder) invoke(i int32, c *client) error {
 		return err
 	}
 	b.takeID(ev)
+	b.keepFieldsOfRead(&op, value)
 	b.extras(&op, ev)
 	c.open, c.call = int32(b.h.Len()), b.base+i
 	b.h.Add(&op)

@@ -3,6 +3,7 @@ package importers
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -36,8 +37,41 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}
 		v := b.rep.keepHint(op, e)
+		if v != history.Absent && ev.kind != evInvoke {
+			b.rep.noteFieldOfCompletion(op.Hints)
+		}
 		if v != history.Absent && namesNode(e) {
 			op.Node = reading.Spelling(v)
+		}
+	}
+}
+
+// noteFieldOfCompletion records the name of the last hint, which a completion has given, unless the call had the same.
+func (r *Report) noteFieldOfCompletion(hints []history.Hint) {
+	last := len(hints) - 1
+	if slices.Index(hints, hints[last]) < last || r.FieldsOfCompletions[hints[last].Name] {
+		return
+	}
+	if r.FieldsOfCompletions == nil {
+		r.FieldsOfCompletions = map[string]bool{}
+	}
+	r.FieldsOfCompletions[strings.Clone(hints[last].Name)] = true
+}
+
+// CallValue and a dot start the names of the hints that keepFieldsOfRead makes.
+const CallValue = "value"
+
+// keepFieldsOfRead makes hints of the fields in the value of a call, if its operation takes no input. One of them may
+// name the object that is read.
+func (b *builder) keepFieldsOfRead(op *rawOp, value history.Literal) {
+	isObject := value.Kind() == history.KindObject || value.Kind() == history.KindMap
+	if !isObject || b.src.exact || b.src.inputOf(op.F, value) != "" {
+		return
+	}
+	members, _ := value.Value().Members()
+	for _, member := range members {
+		if v, ok := hint(member.Value); ok {
+			op.Hints = append(op.Hints, history.Hint{Name: CallValue + "." + fName(member.Key), Value: v})
 		}
 	}
 }

@@ -51,8 +51,8 @@ type Options struct {
 	// StrictKeys refuses a key that stands for several keys in every format, and not only in tables. It also
 	// refuses a part of a joined key that no row has. A stored proof may be about either.
 	StrictKeys bool
-	// TakesKeyField says that the caller makes keys of the field :key in a Jepsen history, which then needs no warning.
-	TakesKeyField bool
+	// KeepsTable asks for Report.Table, because the file cannot be read again.
+	KeepsTable bool
 	// ExactTimes takes the times of a table as they are, however coarse they look; see Report.Resolution.
 	ExactTimes bool
 	// ClockErrorIsTotal says that ClockError includes Report.Resolution, as the clock error of a proof does.
@@ -189,6 +189,9 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	if o.Keyed == "yes" && fieldForKey[name] {
 		r.warn("--keyed yes is ignored: the format %s has a key field", name)
 	}
+	if o.KeepsTable && o.Map != "" {
+		r.Table = src.text
+	}
 	var h *history.Raw
 	switch {
 	case src.parts == nil && src.text == "":
@@ -224,9 +227,6 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	history.Rebase(h)
 	if jepsenValues[name] && !src.exact { // an exact file has its own header
 		h.Header.Completions = "jepsen"
-	}
-	if h.Header.Completions != "" && !o.TakesKeyField {
-		warnOfKeyField(h, r)
 	}
 	r.Timed = r.Timed && !h.Header.Untimed
 	r.count(h)

@@ -2,7 +2,6 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -172,18 +171,4 @@ func orNone(s string) string {
 		return string(text[:57]) + "..."
 	}
 	return s
-}
-
-// warnOfKeyField warns about the first operation of a Jepsen history that has a field :key, and no key. In Jepsen's
-// formats that field is only a hint, but a reader would expect it to name the object.
-func warnOfKeyField(h *history.Raw, r *Report) {
-	for i := range h.Len() {
-		_, _, hints := h.Details(i)
-		if h.Key(i) == "" && slices.ContainsFunc(hints, func(hint history.Hint) bool { return hint.Name == "key" }) {
-			r.KeyField = h.Where(i)
-			r.warn("%s has the field :key, which Jepsen's formats do not take as the operation's key; "+
-				"to give it one, write its value as [key value], or pass --keyed field", h.Where(i))
-			return
-		}
-	}
 }

@@ -17,6 +17,10 @@ import (
 type Report struct {
 	// IgnoredEvents has the names of the events without a call that Options.IsIgnored made notes of.
 	IgnoredEvents []string
+	// FieldsOfCompletions has the extra fields of Jepsen's events that some completion adds to its call, or changes.
+	FieldsOfCompletions map[string]bool
+	// Table is the text of a table, if Options.KeepsTable asks for it.
+	Table string
 
 	Path, Format, Why string          // Path: the file that was read; Why: what told the format
 	Defaults          Defaults        // the rules that the format implies
@@ -38,7 +42,6 @@ type Report struct {
 	UnfinishedReads   []int           // in a log of statements: the lines of answered reads in pending transactions
 	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
-	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
 	BareTime          BareTime        // about a table whose times have no unit
 	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
 	versions          versionedValues // see CheckVersions

@@ -87,7 +87,7 @@ func (c *Check) Define(ctx context.Context) error {
 	c.Report.Raw = input.Raw
 	c.Report.Rules = input.Rules
 	c.Answers = input.Answers
-	c.KeyedByField = o.Parse.Keyed == settings.KeyedByField
+	c.Keyed = settings.ParseKeyed(o.Parse.Keyed)
 	o.Parse.Context = ctx
 	// InferHeader adds the model, level and initial value that nobody named to the header. inferred has the
 	// notices that say so.

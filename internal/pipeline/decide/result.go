@@ -10,6 +10,7 @@ import (
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/internal/coverage"
 	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/settings"
 	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
@@ -24,13 +25,12 @@ type Result struct {
 
 // Details are what a Result holds beyond the fields of pinyon.Result. Most are needed to write a proof.
 type Details struct {
-	Ignore  []string // Options.Ignore
-	Answers string   // what the options and the header state that results mean
-	// KeyedByField says that the option Keyed took the keys from the field key.
-	KeyedByField bool
-	Async        bool // Options.Parse.Async
-	Partial      bool // some keys may not have been checked
-	Inferred     bool // nobody named the model
+	Ignore   []string       // Options.Ignore
+	Answers  string         // what the options and the header state that results mean
+	Keyed    settings.Keyed // where the options say that the keys are
+	Async    bool           // Options.Parse.Async
+	Partial  bool           // some keys may not have been checked
+	Inferred bool           // nobody named the model
 
 	// Guess is the evidence about the oracles that fit the hint names. It is nil unless an oracle
 	// was needed and none was named.

@@ -1,7 +1,7 @@
 package interpret
 
-// This file applies what the user has stated about single operations: what their results mean (--answer), and which
-// field is their key (--keyed field). It rewrites the history before any model sees it, so it works for all of them.
+// This file applies what the user has stated about the meaning of results (--answer). It rewrites the history before
+// any model sees it, so it works for all of them.
 
 import (
 	"cmp"
@@ -225,20 +225,4 @@ func nameProcesses(h *history.Raw) {
 			h.Processes = append(h.Processes, history.Int(int64(len(h.Processes))))
 		}
 	}
-}
-
-// takeKeysFromField gives each operation without a key the value of its hint "key". It reports whether there was
-// such an operation.
-func takeKeysFromField(h *history.Raw) (tookAny bool) {
-	for i := range h.Len() {
-		op := h.Op(i)
-		at := slices.IndexFunc(op.Hints, func(hint history.Hint) bool { return hint.Name == "key" })
-		if at >= 0 && op.Key == "" {
-			op.Key = op.Hints[at].Value.Label()
-			op.Hints = slices.Delete(slices.Clone(op.Hints), at, at+1)
-			h.Set(i, &op)
-			tookAny = true
-		}
-	}
-	return tookAny
 }

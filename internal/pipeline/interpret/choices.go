@@ -34,7 +34,10 @@ func (input *Input) Choose(choices []guessed.Choice, o *settings.Options) error 
 			h.Header.Initial = initial
 			h.Header.InitialUnknown = false
 		case guessed.Keyed:
-			takeKeysFromField(h)
+			taken := settings.ParseKeyed(o.Parse.Keyed).Fields
+			if err := takeKeysFromFields(h, settings.ParseKeyed(c.Value).Fields[len(taken):]); err != nil {
+				return err
+			}
 		case guessed.Map:
 			renameOperation(h, c.Value)
 		case guessed.Model:

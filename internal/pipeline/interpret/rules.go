@@ -48,9 +48,8 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 		const msg = `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`
 		return nil, &history.Error{Path: h.Path, Msg: msg}
 	}
-	if o.Parse.Keyed == settings.KeyedByField && !takeKeysFromField(h) && h.Len() > 0 {
-		const msg = `--keyed field: no operation has a field "key" that is not its key already; leave the flag out`
-		return nil, &history.Error{Path: h.Path, Msg: msg}
+	if err := takeKeysFromFields(h, settings.ParseKeyed(o.Parse.Keyed).Fields); err != nil {
+		return nil, err
 	}
 	if o.Unfinished && h.Header.PendingExpires > 0 {
 		inflight.ExemptOpenCalls(h)

@@ -15,6 +15,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
 	"pinyon/models"
 )
@@ -53,7 +54,10 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	p.InitialUnknown = report.Raw != nil && report.Raw.Header.InitialUnknown
 	p.Ignore = r.Ignore
 	p.Answers = r.Answers
-	p.KeyedByField = r.KeyedByField
+	p.KeyedByField = r.Keyed.String() == settings.KeyedByField
+	if r.Keyed.Fields != nil && !p.KeyedByField {
+		p.Keyed = r.Keyed.String()
+	}
 	p.ModelTexts = modelTexts(d.Model)
 	p.LevelText = d.Level.Text()
 	p.ModelText = d.Model.Text

@@ -350,6 +350,7 @@ func (v *verifier) adoptOptions() (err error) {
 	o.PendingExpires = cmp.Or(o.PendingExpires, time.Duration(p.Rules.PendingExpires), -1)
 	o.Sessions = cmp.Or(o.Sessions, p.Rules.Sessions, history.SessionsByProcess)
 	o.Answers = cmp.Or(o.Answers, p.Answers)
+	o.Parse.Keyed = cmp.Or(p.Keyed, o.Parse.Keyed)
 	if p.KeyedByField {
 		o.Parse.Keyed = "field"
 	}

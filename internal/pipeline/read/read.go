@@ -31,6 +31,7 @@ func takesOnlyTransactions(model models.Entry) bool {
 // set, is a reader that takes the place of the file at path.
 func History(ctx context.Context, path string, o *settings.Options) (*history.Raw, *importers.Report, error) {
 	how := importerOptions(ctx, o)
+	how.KeepsTable = o.SeeksViolation && how.Map != "" && !o.CanReadAgain(path) // its unused columns may matter
 	if len(o.Together) == 0 && how.Content == nil && segments.In(path) {
 		return readSegments(o, path, how)
 	}
@@ -113,10 +114,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 	}
 	how.StrictKeys = !o.Verifying
 	how.MeasuresTime = o.MeasuresTime() && !o.TriesUnits
-	if how.Keyed == settings.KeyedByField { // the values are no pairs, and package interpret moves the field
-		how.Keyed = "no"
-		how.TakesKeyField = true
-	}
+	how.Keyed = settings.ParseKeyed(how.Keyed).Pairs // package interpret takes any fields
 	how.Initial = o.Init
 	how.InitialIsUnknown = o.InitUnknown || o.Converting && o.Init == history.Absent // a later check may state any
 	how.ReadsAreFresh = !o.Converting && cmp.Or(o.Definitions.Level.Name, "linearizable") == "linearizable" &&

@@ -55,6 +55,7 @@ type change struct {
 	// The rows of alternatives keep here what a change stands for, to word their warnings.
 	design  []departure
 	reading otherReading
+	keys    keyReading
 }
 
 // noOracles is the value of change.oracles for a check without hints.

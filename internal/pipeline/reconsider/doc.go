@@ -17,6 +17,11 @@
 // no longer needs, so it may fail a weaker level that the whole passes. Keep that in mind when you choose the
 // remark.Merge of the row's remarks.
 //
+// # Unused fields
+//
+// A violation may show only that the key is in a field that the check has not used. unused_fields.go asks about that
+// before the other alternatives. Its row is not in the table, because one question covers all its trials.
+//
 // # Inferred oracles
 //
 // Under a bound on staleness, an oracle is inferred before the first check ([ChooseOracles]). That belongs here,

@@ -228,16 +228,9 @@ func hasLongLegalOrder(verdict *spec.Verdict) bool {
 	})
 }
 
-// guessesOfImport returns what the importer assumed about keys and about the order of events. r has the verdict.
+// guessesOfImport returns what the importer assumed about the order of events. r has the verdict.
 func guessesOfImport(input *interpret.Input, o *settings.Options, r *decide.Result) (guesses []guessed.Guess) {
 	imported := input.Imported
-	if imported.KeyField != "" && o.Parse.Keyed != "no" && o.Parse.Keyed != settings.KeyedByField {
-		guesses = append(guesses, guessed.Guess{Alternatives: []guessed.Alternative{{
-			Question: "what the field key means, as at " + imported.KeyField,
-			Chosen:   guessed.Choice{Flag: guessed.Keyed, Value: "no", Text: "all operations are on one object"},
-			Other:    guessed.Choice{Flag: guessed.Keyed, Value: settings.KeyedByField, Text: "the field names the object"},
-		}}})
-	}
 	timesDisagree := imported.Inversions > 0 && imported.Timed && imported.Order == history.ByLine
 	if timesDisagree && o.Parse.Order == "" && !passFitsTimes(r.Report.Verdict, r.Report.Subject.View, input.Raw) {
 		guesses = append(guesses, guessed.Guess{Basis: guessed.Default, Alternatives: []guessed.Alternative{{

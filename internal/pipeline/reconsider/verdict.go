@@ -36,6 +36,9 @@ func Verdict(ctx context.Context, c *decide.Check) error {
 	if err != nil {
 		return err
 	}
+	if a, err = a.askAboutUnusedFields(ctx); err != nil {
+		return err
+	}
 	if a.Input != nil {
 		a.guesses = openGuesses(&a.Result, a.Input, a.Options)
 	}

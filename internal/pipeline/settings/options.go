@@ -108,7 +108,7 @@ func (o *Options) SearchAsRequired() {
 func (o *Options) Validate() error {
 	// --keyed says whether recorded values are pairs [key value], and --engine forces one algorithm.
 	for _, c := range []struct{ flag, value, allowed string }{
-		{"keyed", o.Parse.Keyed, "auto, yes, no, field"},
+		{"keyed", ParseKeyed(o.Parse.Keyed).Pairs, "auto, yes, no, field, field:NAME"},
 		{"order", o.Parse.Order, "file, time"},
 		{"nil-read", o.NilRead, "unknown, absent"},
 		{"fail-cas", o.FailCas, "drop, observe"},

@@ -79,6 +79,3 @@ func (o *Options) SettleTimeouts(head *history.Header) {
 	head.Sessions = cmp.Or(o.Sessions, head.Sessions)
 	head.PendingExpires = max(0, cmp.Or(int64(o.PendingExpires), head.PendingExpires))
 }
-
-// KeyedByField is the value of --keyed that makes the field "key" of Jepsen's events the key of their operation.
-const KeyedByField = "field"

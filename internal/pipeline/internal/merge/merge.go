@@ -90,6 +90,8 @@ func mergeLogs(
 		Timed:    true,
 		Keyed:    first.report.Keyed,
 		Dropped:  map[string]int{},
+
+		FieldsOfCompletions: map[string]bool{},
 	}
 	all.Header.TimeOrigin = first.raw.Header.TimeOrigin
 	all.Header.Started = first.raw.Header.Started
@@ -304,7 +306,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	if l.raw.Len() > 0 && (own.BareTime.Text == "") != (first.report.BareTime.Text == "") {
 		all.BareTime.IsBesideUnits = true
 	}
-	all.KeyField = cmp.Or(all.KeyField, own.KeyField)
+	maps.Copy(all.FieldsOfCompletions, own.FieldsOfCompletions)
 	// A file's own time origin does not apply once the files are merged.
 	for _, r := range own.Remarks.Without(importers.TimeOrigin.Is) {
 		r.Text = named(r.Text)

@@ -102,3 +102,45 @@
   new: ''
   test: TestScripts/convert-doubts
   package: cmd
+
+- rule: A violation that an unused field would explain is no verdict.
+  file: unused_fields.go
+  old: ' || t.disagrees() && !testsNothing'
+  new: ' || false && !testsNothing'
+  test: TestAnUnusedFieldThatMayBeAKeyLeavesNoVerdict
+  package: internal/pipeline
+
+- rule: A likely key in an unused field is asked about even if both readings fail.
+  file: unused_fields.go
+  old: 'if bothFail && isLikely ||'
+  new: 'if false && bothFail && isLikely ||'
+  test: TestAnUnusedFieldThatMayBeAKeyLeavesNoVerdict
+  package: internal/pipeline
+
+- rule: Unused fields that explain no violation alone are tried together.
+  file: unused_fields.go
+  old: 'if len(fitting) > 1 &&'
+  new: 'if len(fitting) > 99 &&'
+  test: TestAnUnusedFieldThatMayBeAKeyLeavesNoVerdict
+  package: internal/pipeline
+
+- rule: An undecided check of an unused field withholds the violation.
+  file: unused_fields.go
+  old: 'return after, nil'
+  new: 'return a, nil'
+  test: TestAnUndecidedCheckOfAFieldLeavesTheVerdictUnknown
+  package: internal/pipeline
+
+- rule: A pass is also checked with the field key as the key.
+  file: unused_fields.go
+  old: 'case verdict == spec.Consistent && isJepsen:'
+  new: 'case false:'
+  test: TestWhereAnUnusedKeyMayBe
+  package: internal/pipeline
+
+- rule: The unused columns of a table in a pipe are tested too.
+  file: unused_fields.go
+  old: ' && a.Input.Imported.Table == ""'
+  new: ''
+  test: TestAPipeGetsTheQuestionAboutAnUnusedColumn
+  package: internal/pipeline
