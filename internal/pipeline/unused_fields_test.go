@@ -177,6 +177,10 @@ func TestWhereAnUnusedKeyMayBe(t *testing.T) {
 		{"a call that repeats its result", repeated, pinyon.Options{}, stale},
 		{"a cell that repeats the result", repeated, pinyon.Options{Map: eventMap}, stale},
 		{"a nested field", nested, pinyon.Options{}, "no violation: --keyed field:x.t"},
+		{
+			"a list of names", jepsenWithFields(`write 4 - ["t","a"]; write 9 - ["t","b"]; read - 4 ["t","a"]`),
+			pinyon.Options{}, "no violation: --keyed field:x",
+		},
 		{"a nested column", nested, pinyon.Options{Map: eventMap}, ",key=x.t"},
 		{"inside an unused field", nested, pinyon.Options{Map: "unused=x"}, stale},
 		{

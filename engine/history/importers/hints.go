@@ -36,6 +36,9 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 		if e.Name == "seek-to-beginning?" && e.Value == history.True { // of an assign in Jepsen's kafka workload
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}
+		if name, isName := asName(e); isName && (ev.kind == evInvoke || slices.Contains(op.Hints, name)) {
+			e = name
+		}
 		v := b.rep.keepHint(op, e)
 		if v != history.Absent && ev.kind != evInvoke {
 			b.rep.noteFieldOfCompletion(op.Hints)
@@ -44,6 +47,20 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 			op.Node = reading.Spelling(v)
 		}
 	}
+}
+
+// asName returns a field as text, if no hint can hold its value although it may name an object, as a UUID or a short
+// list of names may.
+func asName(field history.Hint) (_ history.Hint, isName bool) {
+	if kind := field.Value.Kind(); kind != history.KindTag && kind != history.KindArray {
+		return field, false
+	}
+	if _, isKept := anyHint(field); isKept || namesNode(field) || field.Name == "exception" {
+		return field, false
+	}
+	const maxLength = 100
+	text := field.Value.EDN()
+	return history.Hint{Name: field.Name, Value: history.String(text)}, len(text) <= maxLength
 }
 
 // noteFieldOfCompletion records the name of the last hint, which a completion has given, unless the call had the same.
