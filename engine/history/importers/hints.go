@@ -82,7 +82,7 @@ const CallValue = "value"
 // name the object that is read.
 func (b *builder) keepFieldsOfRead(op *rawOp, value history.Literal) {
 	isObject := value.Kind() == history.KindObject || value.Kind() == history.KindMap
-	if !isObject || b.src.exact || b.src.inputOf(op.F, value) != "" {
+	if !isObject || !jepsenValues[b.src.format] || b.src.exact || b.src.inputOf(op.F, value) != "" {
 		return
 	}
 	members, _ := value.Value().Members()
