@@ -24,6 +24,7 @@ import (
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // These limit the fields that get a check. A short history gets more, until they have so many operations in all.
@@ -107,6 +108,10 @@ func (a answer) candidatesForKey(ctx context.Context) ([]fields.Candidate, error
 // unusedColumns reads the table again, for the cells that the check has not used.
 func (a answer) unusedColumns(ctx context.Context) ([]*fields.Field, error) {
 	if !a.Options.CanReadAgain(a.Path) && a.Input.Imported.Table == "" { // several files, of which some are pipes
+		return nil, nil
+	}
+	// The user will be asked about such a doubt, and a table that is misread says little about its keys.
+	if doubts := a.Input.Imported.Doubts(remark.ColumnGuessed, spec.Violation); a.Options.Policy().Ask(doubts) != nil {
 		return nil, nil
 	}
 	var statements *importers.Transcript
