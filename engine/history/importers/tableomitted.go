@@ -11,10 +11,13 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
 // omittedColumn is a column, or a field of JSON, that the mapping may leave out.
 type omittedColumn struct {
+	path, name string           // name is the last part of the path
+	parts      []*omittedColumn // the fields that it had in the latest row, in their order
 	// role is the one that its name says, or "" if there is none, or if the mapping names the column.
 	role string
 	// isNamed says that the mapping names it, or the object that contains it, if only under unused=.
@@ -26,12 +29,13 @@ type omittedColumn struct {
 type omissions struct {
 	named  []string                  // the paths that the mapping names, in lower case
 	byPath map[string]*omittedColumn // every column that some row has had
+	row    omittedColumn             // stands for a whole row
 	// hasError says that the current row has an error in a column that the mapping leaves out.
 	hasError bool
 }
 
 // omittedColumn returns what is known of the column with this path.
-func (r *tableReader) omittedColumn(path string) *omittedColumn {
+func (r *tableReader) omittedColumn(path, name string) *omittedColumn {
 	o := &r.omissions
 	if known := o.byPath[path]; known != nil {
 		return known
@@ -41,13 +45,13 @@ func (r *tableReader) omittedColumn(path string) *omittedColumn {
 		o.named = algo.Map(r.m.NamedColumns(""), strings.ToLower)
 	}
 	lower := strings.ToLower(path)
-	c := &omittedColumn{isNamed: slices.Contains(o.named, lower)}
+	c := &omittedColumn{path: strings.Clone(path), name: strings.Clone(name), isNamed: slices.Contains(o.named, lower)}
 	isEntered := slices.ContainsFunc(o.named, func(named string) bool { return strings.HasPrefix(named, lower+".") })
 	if role := logtext.RoleOf(path); !c.isNamed && !isEntered && r.mayNeed(role) {
 		c.role = role
 	}
 	if len(o.byPath) < maxRules { // the names of fields may be data
-		o.byPath[strings.Clone(path)] = c
+		o.byPath[c.path] = c
 	}
 	return c
 }
@@ -75,43 +79,58 @@ func (r *tableReader) doubtOmittedCells(row *tableRow, u *rule) {
 	if r.opts.Map == "" { // the mapping is that of a format
 		return
 	}
+	top := &r.omissions.row
 	for ; row != nil; row = row.answer {
 		for i := range row.fields {
-			if field := &row.fields[i]; !r.omittedColumn(field.key).isNamed {
-				r.doubtOmittedField(row, u, field.key, field.lit())
+			field := &row.fields[i]
+			if column := r.partOf(top, i, field.key); !column.isNamed && (column.role != "" || field.literal != "" || field.value.Kind() == history.KindObject) {
+				r.doubtOmittedField(row, u, column, field.lit())
 			}
 		}
 		for i := 0; row.table != nil && i < min(len(row.cells), row.table.width); i++ {
-			if name := row.table.names[i]; r.omittedColumn(name).role != "" {
-				r.doubtOmittedCell(row, u, name, *row.parsed(i))
+			if column := r.partOf(top, i, row.table.names[i]); column.role != "" {
+				r.doubtOmittedCell(row, u, column, *row.parsed(i))
 			}
 		}
 	}
 }
 
+// partOf returns the column for part i of a row or an object, which has the given name. Most rows have the same parts in
+// the same order, so it seldom needs to look up their paths.
+func (r *tableReader) partOf(outer *omittedColumn, i int, name string) *omittedColumn {
+	if i == len(outer.parts) {
+		outer.parts = append(outer.parts, nil)
+	}
+	if latest := outer.parts[i]; latest == nil || latest.name != name {
+		outer.parts[i] = r.omittedColumn(phrase.JoinNonEmpty(".", outer.path, name), name)
+	}
+	return outer.parts[i]
+}
+
 // doubtOmittedField is doubtOmittedCell for a field of JSON, or for the fields within it.
-func (r *tableReader) doubtOmittedField(row *tableRow, u *rule, path string, value history.Literal) {
+func (r *tableReader) doubtOmittedField(row *tableRow, u *rule, column *omittedColumn, value history.Literal) {
 	const mostDots = 2 // as in a Sample
-	column := r.omittedColumn(path)
 	switch {
 	case column.isNamed:
 	case column.role != "":
-		r.doubtOmittedCell(row, u, path, cell{}.holding(value.Value()))
-	case value.Kind() == history.KindObject && strings.Count(path, ".") < mostDots:
+		r.doubtOmittedCell(row, u, column, cell{}.holding(value.Value()))
+	case value.Kind() == history.KindObject && strings.Count(column.path, ".") < mostDots:
+		i := 0
 		for key, inner := range value.Members() {
 			cursor := key.Cursor()
 			name, _ := cursor.Name()
-			r.doubtOmittedField(row, u, path+"."+name, inner)
+			r.doubtOmittedField(row, u, r.partOf(column, i, name), inner)
+			i++
 		}
 	}
 }
 
 // doubtOmittedCell warns of one cell, in a column that has a role.
-func (r *tableReader) doubtOmittedCell(row *tableRow, u *rule, path string, c cell) {
+func (r *tableReader) doubtOmittedCell(row *tableRow, u *rule, column *omittedColumn, c cell) {
 	if r.isBlank(c) {
 		return
 	}
-	column := r.omittedColumn(path)
+	path := column.path
 	name := logtext.Escape(path)
 	if column.role != "outcome" && column.role != "error" {
 		// A column that always has the same text tells no operations apart.
