@@ -84,6 +84,9 @@ func (c *checker) lateKeys(v *spec.Verdict, limit time.Duration) (late []lateKey
 		}
 		byKey := algo.Group(len(c.view.KeyName), p.Witness, func(x int32) int32 { return c.view.Key[x] })
 		for _, t := range c.tasks() {
+			if len(t.keep) == 0 { // all calls on this key failed
+				continue
+			}
 			if ops := byKey.Of(c.view.Key[t.keep[0]]); hasLateWrite(c.view, ops, limit) {
 				states := p.States * int64(len(t.keep)) / int64(c.view.N)
 				late = append(late, lateKey{task: t, witness: c.positionsIn(t, ops), states: states})
