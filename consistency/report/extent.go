@@ -265,7 +265,7 @@ func (w extentWords) afterHealing() string {
 	case w.Fault == nil:
 		return ""
 	case w.Fault.To == history.Never:
-		return "That fault never healed."
+		return "The history records no end of that fault."
 	case w.ActiveFaults == 0: // the anomaly began after the healing, as precedingFault has said
 		return ""
 	case w.AfterHealing == 0 && w.AfterNextFault > 0: // amongFaults says what is known

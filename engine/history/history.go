@@ -152,6 +152,10 @@ type Note struct {
 	Line     int
 }
 
+// FaultPrefix begins the name of a note that is a fault, whatever its other words. Of other notes, reports show only
+// those whose words name a fault, such as "partition" or "killed".
+const FaultPrefix = "fault: "
+
 // Origin says where an imported operation stood.
 type Origin struct {
 	Line, DoneLine int32 // 1-based lines of the call and of its completion; 0: none

@@ -5,7 +5,6 @@ package importers
 
 import (
 	"cmp"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -26,7 +25,7 @@ func (r *tableReader) readFault(row *tableRow) (isFault bool, err error) {
 			return true, err
 		}
 		if hasTime {
-			note := history.Note{Name: strings.Clone(name), From: at, To: history.Never, Line: int(row.line)}
+			note := history.Note{Name: history.FaultPrefix + name, From: at, To: history.Never, Line: int(row.line)}
 			if node := r.firstText(row, "node"); node != "" {
 				note.Detail = history.String(node)
 			}

@@ -105,7 +105,7 @@ func TestOtherRowsAmongEvents(t *testing.T) {
 		if err != nil || h.Len() != 1 || h.Return(0) != 20 {
 			t.Fatalf("with %s, got %v and the error %v", more, h, err)
 		}
-		hasFault := len(h.Notes) == 1 && h.Notes[0].Name == "promoted b" && h.Notes[0].From == 15
+		hasFault := len(h.Notes) == 1 && h.Notes[0].Name == "fault: promoted b" && h.Notes[0].From == 15
 		isInDoubt := len(report.Doubts(remark.LinesSkipped, spec.Consistent)) > 0
 		if wantsFault := strings.Contains(more, "fault"); hasFault != wantsFault || isInDoubt == wantsFault {
 			t.Errorf("with %s, the notes are %v and the remarks %v", more, h.Notes, report.Remarks)

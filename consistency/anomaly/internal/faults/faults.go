@@ -71,6 +71,8 @@ func (l *faultLog) add(n faultNote) {
 	case n.kind != noFault && !n.has("check"), n.is("start") && n.paired:
 		l.killed = l.killed || n.kind == killFault && !n.is("start")
 		l.begin(n)
+	case n.stated: // its words show no kind, so no later note is known to end it
+		l.faults = append(l.faults, n.fault(history.Never))
 	}
 }
 

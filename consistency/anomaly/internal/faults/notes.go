@@ -55,6 +55,7 @@ type faultNote struct {
 	kind   faultKind
 	lasts  bool        // it has a duration of its own
 	paired bool        // it was two notes
+	stated bool        // its author called it a fault; see history.FaultPrefix
 	nodes  []string    // what it hits: nodes,
 	links  []faultLink // or links
 	text   string      // the description of one of the harness's own faults (see own.go), or ""
@@ -102,6 +103,7 @@ func readFaultNote(note history.Note, known []string) faultNote {
 	if !n.lasts {
 		n.To = n.From
 	}
+	n.Name, n.stated = strings.CutPrefix(n.Name, history.FaultPrefix)
 	n.words = strings.FieldsFunc(strings.ToLower(n.Name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	if len(n.words) == 0 {
 		n.words = []string{""}
