@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/redact"
 )
 
 // pair is the two halves of a value.
@@ -167,6 +168,9 @@ func orNone(s string) string {
 		return "no value"
 	}
 	s = history.Readable(s)
+	if len(s) > 60 {
+		s = redact.Recorded(s) // before it is cut, since the rest of a URL would no longer look like one
+	}
 	if text := []rune(s); len(text) > 60 {
 		return string(text[:57]) + "..."
 	}

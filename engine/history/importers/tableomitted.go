@@ -136,7 +136,7 @@ func (r *tableReader) doubtOmittedCell(row *tableRow, u *rule, column *omittedCo
 		// A column that always has the same text tells no operations apart.
 		if column.firstText == "" {
 			column.firstText = strings.Clone(c.text)
-		} else if c.text != column.firstText {
+		} else if c.text != column.firstText && !r.warned["omitted "+path] {
 			r.warnOnce("omitted "+path, r.rep.warnEitherWay, "the mapping leaves out the column %s, which has %s on line %d; "+
 				"add %s, or unused=%[1]s if it bears on no result", name, orNone(c.text), row.line, r.assignmentsFor(column.role, name))
 		}
@@ -155,7 +155,7 @@ func (r *tableReader) doubtOmittedCell(row *tableRow, u *rule, column *omittedCo
 		return
 	}
 	countsAsSuccess := u.outcome == evOK && !u.saysNo()
-	if countsAsSuccess && !(word == history.WordNotFound && r.showsMiss(row, u)) {
+	if countsAsSuccess && !r.warned["omitted "+path] && !(word == history.WordNotFound && r.showsMiss(row, u)) {
 		r.warnOnce("omitted "+path, r.rep.warnEitherWay, "line %d counts as ok, but has %s in the column %s, which the mapping "+
 			"leaves out; put that column first in outcome=, or add unused=%[3]s if it bears on no result",
 			row.line, orNone(c.text), name)

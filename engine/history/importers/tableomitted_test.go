@@ -140,3 +140,12 @@ func TestOneAnswerSettlesTheHolesOfAllColumns(t *testing.T) {
 		{"not a status", "outcome=st,?=BUSY,unused=*", log, "the hole ?=BUSY is about no column"},
 	})
 }
+
+func TestAShortenedCellShowsNoPassword(t *testing.T) {
+	const log = "op,v,s,e,error\nput,1,0,1,could not connect to postgres://app:Zq7vKx93mTr4Lw8pAAAAAAAA@db.invalid/shop\n"
+	const hidden = "could not connect to postgres://db.invalid"
+	checkTableCases(t, "f=op,in=v,out=v,invoke=s,return=e", []tableCase{
+		{"a mapped cell", "error=error", log, hidden},
+		{"a cell that is left out", "unit=ns", log, hidden},
+	})
+}
