@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -334,6 +335,10 @@ func (r *tableReader) checkSeen() error {
 				advice = fmt.Sprintf(", and a response's column is written %s.%s%s", answerPrefix, missing[0], advice)
 			}
 			return r.src.errorOn(1, "%s%s", text, advice)
+		}
+		if other := r.omissions.sparseField(); field == "outcome" && !hasEnough && other != "" {
+			return r.src.errorOn(1, "%s, but some rows have %s; map that instead if it shows their errors, or else add "+
+				"unused=%[2]s", text, logtext.Escape(other))
 		}
 		r.rep.add(unmatchedHarmless, "%s", text)
 	}

@@ -23,13 +23,14 @@ type omittedColumn struct {
 	// isNamed says that the mapping names it, or the object that contains it, if only under unused=.
 	isNamed   bool
 	firstText string // of the first cell that is not blank
+	filled    int    // how many rows of JSON have a value in it
 }
 
 // omissions finds the columns of each row that the mapping leaves out.
 type omissions struct {
 	named  []string                  // the paths that the mapping names, in lower case
 	byPath map[string]*omittedColumn // every column that some row has had
-	row    omittedColumn             // stands for a whole row
+	row    omittedColumn             // stands for a whole row, and counts all rows as filled
 	// hasError says that the current row has an error in a column that the mapping leaves out.
 	hasError bool
 }
@@ -81,10 +82,15 @@ func (r *tableReader) doubtOmittedCells(row *tableRow, u *rule) {
 	}
 	top := &r.omissions.row
 	for ; row != nil; row = row.answer {
+		top.filled++
 		for i := range row.fields {
 			field := &row.fields[i]
-			if column := r.partOf(top, i, field.key); !column.isNamed && (column.role != "" || field.literal != "" || field.value.Kind() == history.KindObject) {
+			switch column := r.partOf(top, i, field.key); {
+			case column.isNamed:
+			case column.role != "" || field.literal != "" || field.value.Kind() == history.KindObject:
 				r.doubtOmittedField(row, u, column, field.lit())
+			case field.value != history.Null && field.value != history.String(""):
+				column.filled++
 			}
 		}
 		for i := 0; row.table != nil && i < min(len(row.cells), row.table.width); i++ {
@@ -110,6 +116,7 @@ func (r *tableReader) partOf(outer *omittedColumn, i int, name string) *omittedC
 // doubtOmittedField is doubtOmittedCell for a field of JSON, or for the fields within it.
 func (r *tableReader) doubtOmittedField(row *tableRow, u *rule, column *omittedColumn, value history.Literal) {
 	const mostDots = 2 // as in a Sample
+	column.filled += algo.OneIf(value != history.NullLiteral && value != `""`)
 	switch {
 	case column.isNamed:
 	case column.role != "":
@@ -210,4 +217,15 @@ func (r *tableReader) mayHaveNoErrors(column string) bool {
 	others := algo.Filter(algo.SortedKeys(r.omissions.byPath), func(path string) bool { return !r.omissions.byPath[path].isNamed })
 	listsOnlyFailures := failures != nil && r.m.words["ok"] == nil || r.m.joined("error") == column
 	return listsOnlyFailures && !slices.ContainsFunc(failures, isInFile) && suggest.Closest(column, others) == ""
+}
+
+// sparseField returns a field that the mapping leaves out and that only some rows fill, as they would one for errors.
+// It returns "" if there is none.
+func (o *omissions) sparseField() string {
+	for _, path := range algo.SortedKeys(o.byPath) {
+		if c := o.byPath[path]; !c.isNamed && c.parts == nil && c.filled > 0 && c.filled < o.row.filled {
+			return path
+		}
+	}
+	return ""
 }

@@ -130,6 +130,15 @@ func TestALogWithoutErrorsTakesTheMappingForErrors(t *testing.T) {
 		{"not a misspelt one", "outcome=cod,info=*", log, `no row has "cod"`},
 		{"not if the word is elsewhere", "outcome=err,info=fine", log, `no row has "err"`},
 	})
+	with := func(first, second string) string {
+		return `{"op":"put","v":1,"s":0,"e":1` + first + "}\n" + `{"op":"put","v":2,"s":2,"e":3` + second + "}\n"
+	}
+	checkTableCases(t, "f=op,in=v,out=v,invoke=s,return=e,outcome=err", []tableCase{
+		{"not if errors have another name", "info=*", with("", `,"why":"reset"`), "but some rows have why; map that"},
+		{"nor if that is otherwise null", "info=*", with(`,"why":null`, `,"why":"reset"`), "add unused=why"},
+		{"nor if it is nested", "info=*", with(`,"r":{"n":1}`, `,"r":{"n":2,"why":"reset"}`), "add unused=r.why"},
+		{"unless it is unused", "info=*,unused=why", with("", `,"why":"slow"`), "put(2) ok"},
+	})
 }
 
 func TestOneAnswerSettlesTheHolesOfAllColumns(t *testing.T) {
