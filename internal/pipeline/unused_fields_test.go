@@ -192,6 +192,10 @@ func TestWhereAnUnusedKeyMayBe(t *testing.T) {
 			pinyon.Options{}, "no violation: --keyed yes+field:x",
 		},
 		{"beside a key", tableWithFields(twoTenants), pinyon.Options{Map: fieldsMap + ",key=key"}, "key=key,key=x"},
+		{
+			"beside the key of one operation", tableWithFields(twoTenants), pinyon.Options{Map: fieldsMap + ",key=key,key.read=key"},
+			"no violation: --map " + fieldsMap + ",key=key,key.read=key+x,key=x",
+		},
 		{"a version beside a key", tableWithFields(versions), pinyon.Options{Map: fieldsMap + ",key=key"}, stale},
 		{"a field of completions", inCompletions, pinyon.Options{}, stale},
 		{"a node", renamed(twoTenants, "node"), pinyon.Options{}, stale},

@@ -203,14 +203,25 @@ func (a answer) choiceAsKey(names []string) guessed.Choice {
 		text = phrase.Printable(phrase.And(names)) + " together name the object"
 	}
 	if mapping, _ := a.Options.Parse.Mapping(); mapping.HasColumns() {
-		value := a.Options.Parse.Map + ",key=" + phrase.Join(names, "+", logtext.Escape)
-		return guessed.Choice{Flag: guessed.Map, Value: value, Text: text}
+		return guessed.Choice{Flag: guessed.Map, Value: withKeyColumns(a.Options.Parse.Map, names), Text: text}
 	}
 	keyed := settings.Keyed{Fields: slices.Concat(a.Keyed.Fields, names)}
 	if a.Input.Imported.Keyed {
 		keyed.Pairs = "yes"
 	}
 	return guessed.Choice{Flag: guessed.Keyed, Value: keyed.String(), Text: text}
+}
+
+// withKeyColumns adds columns to the key of every operation. One that has its own key.OP= does not follow key=.
+func withKeyColumns(mapping string, names []string) string {
+	columns := phrase.Join(names, "+", logtext.Escape)
+	assignments := logtext.SplitEscaped(mapping, ',')
+	for i, assignment := range assignments {
+		if strings.HasPrefix(strings.TrimSpace(assignment), "key.") {
+			assignments[i] += "+" + columns
+		}
+	}
+	return strings.Join(assignments, ",") + ",key=" + columns
 }
 
 // choiceAsUnused returns the flag that adds to a mapping that some fields are no part of the key.
