@@ -197,6 +197,10 @@ func TestWhereAnUnusedKeyMayBe(t *testing.T) {
 			"no violation: --map " + fieldsMap + ",key=key,key.read=key+x,key=x",
 		},
 		{"a version beside a key", tableWithFields(versions), pinyon.Options{Map: fieldsMap + ",key=key"}, stale},
+		{
+			"rising numbers in calls beside a key", strings.ReplaceAll(jepsenWithFields(versions), `"x":`, `"k":"a","x":`),
+			pinyon.Options{Map: eventMap + ",key=k"}, "key=k,key=x",
+		},
 		{"a field of completions", inCompletions, pinyon.Options{}, stale},
 		{"a node", renamed(twoTenants, "node"), pinyon.Options{}, stale},
 		{"an oracle's hint", renamed(versions, "revision"), pinyon.Options{Oracles: []string{"etcd"}}, "not linearizable"},

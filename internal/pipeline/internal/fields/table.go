@@ -37,6 +37,7 @@ func OfTable(h *history.Raw, how importers.Options, statements *importers.Transc
 	rows := t.rowsOfOperations(h, statements)
 	for _, f := range t.found {
 		f.rowsOf = rows.Of
+		f.isInCall = f.isInCall || mapping.Has("type") // those rows are then calls without their responses
 	}
 	return t.found.unused(h, mapping.Unused()), nil
 }
