@@ -37,6 +37,17 @@ func (r *tableReader) readFault(row *tableRow) (isFault bool, err error) {
 		"in place of fault=", orNone(name))
 }
 
+// mayBeOperation reports whether a row has a key or a value, other than the text for fault=. To take it for a fault
+// would drop those cells in silence.
+func (r *tableReader) mayBeOperation(row *tableRow) bool {
+	isFilled := func(name string) bool {
+		text := r.firstText(row, name)
+		return text != "" && text != "-" && !r.m.listsWord("blank", text) && text != r.firstText(row, "fault")
+	}
+	isEvent := r.m.columns["type"] != nil // one without a process is a note in any case
+	return !isEvent && (isFilled("key") || isFilled("in") || isFilled("out"))
+}
+
 // addFaults gives h the notes that readFault has kept.
 func (r *tableReader) addFaults(h *history.Raw) {
 	if r.m.noClock || r.rep.Order == history.ByLine { // the operations have positions in place of times

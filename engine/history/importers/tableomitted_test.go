@@ -116,6 +116,10 @@ func TestOtherRowsAmongEvents(t *testing.T) {
 		{"a skipped row without an id", "pair=id,fault=msg", log + "invoke,,a,ping,,50,\n", "put(1) ok @10..20\nnote"},
 		{"the type ok beside the status 200", "outcome=msg,ok=200", "ty,c,op,v,t,msg\ninvoke,a,put,1,0,\nok,a,,,1,200\n", "put(1) ok"},
 	})
+	checkTableCases(t, "f=op,in=v,out=v,invoke=s,return=e", []tableCase{
+		{"a row with a value is no fault", "fault=msg", "op,v,s,e,msg\n,7,0,1,slow\n", "the row names no operation"},
+		{"unless that is its text", "fault=v", "op,v,s,e\nput,1,0,1\n,killed b,2,\n", "killed b"},
+	})
 	_, report, err := load(log, Options{Map: mapping + "skip=ping,fault=msg", Order: "file"})
 	if err != nil || report.Dropped["a fault, since the operations are not ordered by time"] != 1 {
 		t.Errorf("got %v and the error %v", report, err)

@@ -171,7 +171,7 @@ func (r *tableReader) operationRows(visit func(*tableRow) error) error {
 	}
 	r.faults = nil // the rows may be read several times
 	return r.src.rows(r.checkNames, func(row *tableRow) error {
-		if hasFaults && (isMessage(row) || isOfSkippedType(row) || r.hasSkippedName(row)) {
+		if hasFaults && (isMessage(row) && !r.mayBeOperation(row) || isOfSkippedType(row) || r.hasSkippedName(row)) {
 			if isFault, err := r.readFault(row); isFault {
 				return err
 			}
