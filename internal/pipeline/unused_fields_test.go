@@ -312,3 +312,21 @@ func TestNoiseDoesNotHideAViolationAmongRepeatedValues(t *testing.T) {
 		}
 	}
 }
+
+func TestAProofIsVerifiedWhateverUnitTheNameOfAColumnSays(t *testing.T) {
+	const mapping = "process=client,f=op,in=value,out=value,invoke=start,took=latency_ms"
+	path := savedAs(t, "log", "client,op,value,start,latency_ms\na,write,1,0,1\nb,read,1,7,3\n")
+	r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Model: "register", Map: mapping + ",unit.took=ns"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	proof, err := r.Proof()
+	if err != nil {
+		t.Fatal(err)
+	}
+	proofText, _ := json.Marshal(proof)
+	proofPath := savedAs(t, "proof.json", string(proofText))
+	if v, _, err := pinyon.VerifyFile(t.Context(), path, proofPath, pinyon.Options{Map: mapping}); err != nil || v.Answer != verify.Accepted {
+		t.Errorf("got %v, %v", v, err)
+	}
+}

@@ -51,6 +51,8 @@ type Options struct {
 	// StrictKeys refuses a key that stands for several keys in every format, and not only in tables. It also
 	// refuses a part of a joined key that no row has. A stored proof may be about either.
 	StrictKeys bool
+	// IgnoresNamedUnits accepts a time in another unit than the name of its column says. A stored proof may be about one.
+	IgnoresNamedUnits bool
 	// KeepsTable asks for Report.Table, because the file cannot be read again.
 	KeepsTable bool
 	// ExactTimes takes the times of a table as they are, however coarse they look; see Report.Resolution.

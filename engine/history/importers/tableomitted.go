@@ -182,6 +182,9 @@ func (r *tableReader) assignmentsFor(role, column string) string {
 // states the unit of that very column. If all times are scaled alike, they keep their order. That is enough unless the
 // verdict depends on lengths of time, which checkUnit and the check itself look after.
 func (r *tableReader) checkNamedUnits() error {
+	if r.opts.IgnoresNamedUnits {
+		return nil
+	}
 	isNumber := func(name string) bool {
 		clock := &r.clock
 		if name == "took" {

@@ -113,6 +113,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 		}
 	}
 	how.StrictKeys = !o.Verifying
+	how.IgnoresNamedUnits = o.Verifying
 	how.MeasuresTime = o.MeasuresTime() && !o.TriesUnits
 	how.Keyed = settings.ParseKeyed(how.Keyed).Pairs // package interpret takes any fields
 	how.Initial = o.Init
