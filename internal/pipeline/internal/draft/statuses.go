@@ -123,7 +123,9 @@ func (d *Draft) askAboutFillers() {
 	}
 	for _, column := range d.mapping.Columns("error", "") {
 		textOf := func(r importers.SampleRow) string { return r.Text(column) }
-		tellsOfNoError := func(r importers.SampleRow) bool { return !importers.IsError(r.Cell(column)) && textOf(r) != d.statusOf(r) }
+		tellsOfNoError := func(r importers.SampleRow) bool {
+			return !importers.IsError(r.Cell(column)) && textOf(r) != d.statusOf(r)
+		}
 		for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, tellsOfNoError), textOf) {
 			ask(textOf(rows[0]), "an error on "+d.place(rows[0]))
 		}
