@@ -330,3 +330,18 @@ func TestAProofIsVerifiedWhateverUnitTheNameOfAColumnSays(t *testing.T) {
 		t.Errorf("got %v, %v", v, err)
 	}
 }
+
+func TestRowsThatNameTheirOwnKeysGetNoFlagForAColumn(t *testing.T) {
+	const sql = "client,sql,result,start,end,db\na,UPDATE t SET v = 1 WHERE id = 1,1,0,1,p\n" +
+		"b,UPDATE t SET v = 2 WHERE id = 1,1,2,3,q\na,SELECT v FROM t WHERE id = 1,1,4,5,p\n"
+	const transactions = `{"client":1,"ops":[["w",7,4]],"result":[["w",7,4]],"start":0,"end":1,"db":"p"}
+{"client":2,"ops":[["w",7,9]],"result":[["w",7,9]],"start":2,"end":3,"db":"q"}
+{"client":1,"ops":[["r",7,null]],"result":[["r",7,4]],"start":4,"end":5,"db":"p"}
+`
+	for log, input := range map[string]string{sql: "statement=sql,autocommit=on", transactions: "in=ops"} {
+		got := offers(t, log, pinyon.Options{Model: "rw-register", Map: "process=client,out=result,invoke=start,return=end," + input})
+		if !strings.Contains(got, "If objects differ in db, check the rows of each value separately") {
+			t.Errorf("with %s, got %s", input, got)
+		}
+	}
+}

@@ -212,6 +212,11 @@ func (r *tableReader) warnOfWhatIsLeftOut() {
 		r.rep.warnMayHide("version= only tells what the conditions of if= mean, and the mapping has none, so the column "+
 			"%s is not checked; remove version=, or map the column as a hint", r.m.joined("version"))
 	}
+	for _, name := range [...]string{"f", "key", "in"} {
+		if r.m.Has("statement") && r.m.Has(name) {
+			r.rep.warn("statement= takes the place of %s=, which is ignored; remove it", name)
+		}
+	}
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
 	if names := r.src.besideRows; len(names) > 0 {

@@ -162,3 +162,10 @@ func TestAShortenedCellShowsNoPassword(t *testing.T) {
 		{"a cell that is left out", "unit=ns", log, hidden},
 	})
 }
+
+func TestAKeyBesideAStatementIsNotIgnoredInSilence(t *testing.T) {
+	_, report, err := load("cmd,db,r,s,e\nGET x,p,1,0,1\n", Options{Map: "statement=cmd,key=db,out=r,invoke=s,return=e"})
+	if err != nil || !strings.Contains(strings.Join(report.Remarks.Texts(), "\n"), "statement= takes the place of key=") {
+		t.Errorf("got %v and the error %v", report, err)
+	}
+}

@@ -51,6 +51,9 @@ func (a answer) askAboutUnusedFields(ctx context.Context) (answer, error) {
 	if err != nil || len(candidates) == 0 {
 		return a, err
 	}
+	if !a.canAddToKey(candidates[0].Name) {
+		return a, a.askToSplit(candidates)
+	}
 	toTry := min(max(minFieldsToTry, operationsToTry/a.Report.Raw.Len()), maxFieldsToTry, len(candidates))
 	singles := algo.Map(candidates[:toTry], func(c fields.Candidate) keyReading {
 		return keyReading{fields: []fields.Candidate{c}}
@@ -70,6 +73,31 @@ func (a answer) askAboutUnusedFields(ctx context.Context) (answer, error) {
 		return after, nil
 	}
 	return a, a.questionAboutKeys(plausible)
+}
+
+// canAddToKey reports whether a flag can make a field part of the key. None can if the rows of a table are statements or
+// whole transactions, which name their own keys.
+func (a answer) canAddToKey(name string) bool {
+	how := a.Options.Parse
+	if mapping, _ := how.Mapping(); !mapping.HasColumns() {
+		return true
+	}
+	how.Map = withKeyColumns(how.Map, []string{name})
+	mapping, err := how.Mapping()
+	return err == nil && !mapping.Has("statement")
+}
+
+// askToSplit returns a question if the values show that a column names the objects, although it cannot be tried as a key.
+func (a answer) askToSplit(candidates []fields.Candidate) error {
+	likely := algo.Filter(candidates, func(c fields.Candidate) bool { return c.IsLikely })
+	if len(likely) == 0 {
+		return nil
+	}
+	names := keyReading{fields: likely}.names()
+	asUnused := outcomeOf([]guessed.Choice{choiceAsUnused(a.Options.Parse.Map, names)}, a.Report.Verdict.Kind)
+	return errs.Malformedf("%s: which operations conflict depends on the meaning of %s, as at %s. Say which reading is "+
+		"right:\n  If objects differ in %[2]s, check the rows of each value separately, or write that value into their "+
+		"keys\n  %[4]s", a.Report.Path, phrase.Printable(phrase.And(names)), likely[0].Where, phrase.Printable(asUnused))
 }
 
 // candidatesForKey returns the unused fields that may have decided the verdict, the best first.
