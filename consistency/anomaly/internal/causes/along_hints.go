@@ -38,36 +38,84 @@ func AlongHints(e *cores.Explorer) (s *story.Story) {
 	if !algo.All(slices.Concat(writes, e.Returns(e.Suspects())), isPlaced) {
 		return nil
 	}
-	withDiagnosis(e, diagnosisWork(e), followsHints, func(d *diagnosis) {
-		if !isPlaced(d.culprit()) {
+	spec.Speculate(func() {
+		r := newReplay(e)
+		if r == nil || !isPlaced(r.culprit()) {
 			return
 		}
-		if s = d.neverWritten(); s == nil {
-			s = d.story()
-			d.nameMisplacedValue(s)
+		if s = r.neverWritten(); s == nil {
+			s = r.story()
+			r.nameMisplacedValue(s)
 		}
 	})
 	return s
 }
 
+// replay is a diagnosis whose longest order follows the hints.
+type replay struct {
+	*diagnosis
+	singleChanges repair.Causes
+}
+
+// newReplay replays the pool to its first impossible result. It returns nil unless that shows the violation.
+func newReplay(e *cores.Explorer) *replay {
+	if e.Subject.OnDemand || !e.Case.PlacesReads(e.Scope) {
+		return nil
+	}
+	d, p := prepareDiagnosis(e, engineOrder(e), diagnosisWork(e), func() model { return editableModel(e) })
+	if d == nil {
+		return nil
+	}
+	steps := repair.NewReplay(*p)
+	if !steps.ToDeadEnd() || len(steps.Refused) == 0 {
+		return nil
+	}
+	d.Diagnosis = steps.Diagnosis
+	r := &replay{diagnosis: d, singleChanges: steps.SingleChanges()}
+	if r.singleChanges.Fits == nil && !d.showsViolation() {
+		return nil
+	}
+	e.Case.Diagnoses++
+	return r
+}
+
+// story tells the single changes, or else the causes that a search finds.
+func (r *replay) story() *story.Story {
+	focus := r.newFocus()
+	needsSearch := r.singleChanges.Fits == nil // the bug may have struck several times, or be of another kind
+	causes, doubt := r.weighAgainstModel(func() repair.Causes {
+		if needsSearch {
+			return r.Causes(focus.isRelevantTo)
+		}
+		return r.singleChanges
+	})
+	// There is no rival, since the hints say which of two calls came first.
+	found := account{causes: causes, doubt: doubt, rival: -1, placed: r.blamedBy(causes.Fits)}
+	s := r.tell(focus, found)
+	if needsSearch {
+		r.citeFailedWrites(s, found)
+	}
+	return s
+}
+
 // nameMisplacedValue names the story of a result that is right a few writes before or after its position in the log.
-func (d *diagnosis) nameMisplacedValue(s *story.Story) {
-	fits := d.singleChanges.Fits
-	stale, isOld := d.AsStaleResult()
+func (r *replay) nameMisplacedValue(s *story.Story) {
+	fits := r.singleChanges.Fits
+	stale, isOld := r.AsStaleResult()
 	othersAreLosses := len(fits) > 0 && algo.All(fits[1:], func(f repair.Fit) bool { return f.Kind == repair.Lost })
 	isOnlyStale := othersAreLosses && fits[0].Kind == repair.Stale
 	if len(fits) > 0 && fits[0].Kind == repair.Stale {
-		s.Close(s.Culprit, d.e.Pool[stale.Ignored[0]], "fits the state before")
+		s.Close(s.Culprit, r.e.Pool[stale.Ignored[0]], "fits the state before")
 	}
 	switch {
 	case s.DoubtsModel, s.Name != taxonomy.Impossible && !isOnlyStale:
-	case isOnlyStale && d.e.Case.ForbidsStaleReads():
+	case isOnlyStale && r.e.Case.ForbidsStaleReads():
 		s.Name = taxonomy.StaleRead
 		s.Stale = &story.Stale{Versions: stale.Depth}
 		s.Detail = wording.InVersions.Count(int64(stale.Depth)) + " behind"
 	case isOld:
 		s.Name, s.Detail = taxonomy.HintsAgainstValue, ""
-		if staleness.BoundOf(d.e, s.Culprit) != nil {
+		if staleness.BoundOf(r.e, s.Culprit) != nil {
 			s.Advice = append(s.Advice, staleness.OlderThanItsHints)
 		}
 	case len(fits) > 0 && fits[0].IsRightLater:

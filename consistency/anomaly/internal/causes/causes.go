@@ -333,7 +333,7 @@ func (d *diagnosis) sayUntested(causes repair.Causes) string {
 		return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
 			"also how it would get a timeout: %s. The verdict does not depend on that.",
 			wording.Clip(phrase.FirstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*wording.MaxQuoted))
-	case d.singleChanges.Fits != nil:
+	case causes.AreSingleChanges:
 	case d.IsProgram && !canEditValues && leader(causes) == nil && (isCollection || d.refusalOverlaps() >= 0):
 		return `To test races in which both calls take effect, add "accepts_edited_states": true to the program's description.`
 	}

@@ -45,8 +45,6 @@ type diagnosis struct {
 	isOpaque bool
 	// timeline has the calls on all keys, if the pool is a part of a service. Otherwise it is nil.
 	timeline *keyed.Timeline
-	// singleChanges has the causes that a replay along the hints has found.
-	singleChanges repair.Causes
 }
 
 // model is the Machine that a diagnosis steps, as repair.Problem describes it.
@@ -58,14 +56,6 @@ type model struct {
 	own  spec.Machine
 	keys repair.Keys // nil unless machine is that of a part
 }
-
-// method is how a diagnosis finds its longest order.
-type method uint8
-
-const (
-	searches method = iota
-	followsHints
-)
 
 // IsCustom reports whether the model belongs to no known family, and does not name its own anomalies.
 func IsCustom(e *cores.Explorer) bool {
@@ -84,18 +74,38 @@ func SuitsPatterns(e *cores.Explorer) bool {
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
 // start is an order to begin with, in positions of the Subject's View. modelOf makes the model of the pool.
-func newDiagnosis(e *cores.Explorer, start []int32, work int64, how method, modelOf func() model) *diagnosis {
-	isOneObject := algo.All(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
-	// A read that may see an old version stands at that version in the order of the hints.
-	_, isOnlyBound := e.Case.Level.StalenessBound()
-	placesOldReads := how == followsHints && (isOnlyBound || e.Case.Level.PlacesReadsByHints(e.View, e.Case.Oracles))
-	if !e.SeesLatest && !placesOldReads || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
+func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
+	if !e.SeesLatest {
 		return nil
+	}
+	d, p := prepareDiagnosis(e, start, work, modelOf)
+	if d == nil {
+		return nil
+	}
+	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
+		p.StepsPerResult = 20
+		p.Start = orderWithoutSuspect(e)
+		p.LikelyPlace = order.Places(p.Start, len(e.Pool))
+		if len(e.Suspects()) > 0 {
+			p.FailsAfter = func(x int32) bool { return precedesSuspects(e, e.Pool[x]) }
+		}
+	}
+	if d.Diagnosis = repair.New(*p); d.Diagnosis == nil {
+		return nil
+	}
+	return d
+}
+
+// prepareDiagnosis returns a diagnosis that has not begun, and its problem. Both are nil unless the pool is one object.
+func prepareDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() model) (*diagnosis, *repair.Problem) {
+	isOneObject := algo.All(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
+	if e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
+		return nil, nil
 	}
 	m := modelOf()
 	d := &diagnosis{e: e, failed: m.failed, isOpaque: spec.Opaque(m.own)}
 	view := e.View.Slice(e.Pool)
-	p := repair.Problem{
+	p := &repair.Problem{
 		Machine: m.machine,
 		Keys:    m.keys,
 		Editor:  m.editor,
@@ -109,34 +119,22 @@ func newDiagnosis(e *cores.Explorer, start []int32, work int64, how method, mode
 		ResultText: func(x int32) string {
 			return strings.TrimPrefix(e.Subject.ShownText(e.Pool[x]), scope.TextOf(e.Subject, e.Pool[x], true))
 		},
-		Start:        inPool(e, start),
-		FollowsHints: how == followsHints,
-		Work:         work,
-		StepWork:     e.Subject.StepWork(),
+		Start:    inPool(e, start),
+		Work:     work,
+		StepWork: e.Subject.StepWork(),
 		// The diagnosis has a limit of its own under MaxWork, so that it cannot discard the story that it is for.
 		Budget: e.Case.Budget,
 	}
 	if p.IsProgram && e.Case.MaxWork == 0 { // only there do the steps dominate the time of the verdict
 		p.WorkPerStep = 2
 	}
-	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 && !p.FollowsHints { // the solver for sums, for one, gives no order
-		p.StepsPerResult = 20
-		p.Start = orderWithoutSuspect(e)
-		p.LikelyPlace = order.Places(p.Start, view.N)
-		if len(e.Suspects()) > 0 {
-			p.FailsAfter = func(x int32) bool { return precedesSuspects(e, e.Pool[x]) }
-		}
-	}
 	if view.PendingExpires > 0 {
 		var err error
 		if p.Expiry, err = order.Expiry(view, time.Duration(view.PendingExpires), e.Case.Level.Order); err != nil {
-			return nil
+			return nil, nil
 		}
 	}
-	if d.Diagnosis = repair.New(p); d.Diagnosis == nil {
-		return nil
-	}
-	return d
+	return d, p
 }
 
 // orderWithoutSuspect returns a legal order, as indexes into the pool, that lacks the last operation which the engine
@@ -234,30 +232,31 @@ func Diagnose(e *cores.Explorer) (s *story.Story) {
 		return nil
 	}
 	e.HasDiagnosed = true
-	withDiagnosis(e, diagnosisWork(e), searches, func(d *diagnosis) { s = d.story() })
+	withDiagnosis(e, diagnosisWork(e), func(d *diagnosis) { s = d.story() })
 	return s
 }
 
 // withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the
 // violation.
-func withDiagnosis(e *cores.Explorer, work int64, how method, use func(*diagnosis)) {
+func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
 	if e.Subject.OnDemand { // StoryOfKeys diagnoses a part of it instead
 		return
 	}
-	var start []int32
-	if e.Part.Explain != nil {
-		start = e.Part.Explain.Prefix
-	}
 	spec.Speculate(func() {
-		d := newDiagnosis(e, start, work, how, func() model { return editableModel(e) })
-		if d != nil && how == followsHints && len(d.Refused) > 0 {
-			d.singleChanges = d.SingleChanges()
-		}
-		if d != nil && (d.singleChanges.Fits != nil || d.showsViolation()) {
+		d := newDiagnosis(e, engineOrder(e), work, func() model { return editableModel(e) })
+		if d != nil && d.showsViolation() {
 			e.Case.Diagnoses++
 			use(d)
 		}
 	})
+}
+
+// engineOrder returns the legal order with which the engine got stuck, or nil.
+func engineOrder(e *cores.Explorer) []int32 {
+	if e.Part.Explain == nil {
+		return nil
+	}
+	return e.Part.Explain.Prefix
 }
 
 func isProgram(e *cores.Explorer) bool {
@@ -320,53 +319,77 @@ func precedesSuspects(e *cores.Explorer, x int32) bool {
 	return algo.All(e.Suspects(), func(suspect int32) bool { return e.Precedes(x, suspect) })
 }
 
+// story tells the causes that a search finds.
 func (d *diagnosis) story() *story.Story {
-	e := d.e
-	s := story.New(e, taxonomy.Impossible, d.culprit())
 	focus := d.newFocus()
 	causes, doubt := d.findCauses(focus.isRelevantTo)
-	blamed := d.blamedBy(causes.Fits)
-	rival := d.refusalOverlaps()
-	if d.FollowsHints { // the hints say which of the two came first
-		rival = -1
-	}
-	if rival >= 0 {
-		blamed = append(blamed, rival)
+	found := account{causes: causes, doubt: doubt, rival: d.refusalOverlaps()}
+	found.needsOtherStates = leader(causes) == nil && !d.isUnderBound()
+	s := d.tell(focus, found)
+	d.citeFailedWrites(s, found)
+	return s
+}
+
+// account is what a story says about a dead end, beyond its facts.
+type account struct {
+	causes repair.Causes
+	doubt  string // see findCauses
+	rival  int32  // see refusalOverlaps
+	// needsOtherStates says that the story must also show the other states in which the culprit is refused.
+	needsOtherStates bool
+	// placed has the operations for which the story says how the hints place them.
+	placed []int32
+}
+
+// tell returns the story of the dead end.
+func (d *diagnosis) tell(focus *focus, found account) *story.Story {
+	e := d.e
+	s := story.New(e, taxonomy.Impossible, d.culprit())
+	fits := found.causes.Fits
+	blamed := d.blamedBy(fits)
+	if found.rival >= 0 {
+		blamed = append(blamed, found.rival)
 	}
 	var others []string
-	if leader(causes) == nil && !d.isUnderBound() && !d.FollowsHints {
+	if found.needsOtherStates {
 		others = d.otherStates(focus)
 	} else {
 		focus.notes = focus.notes[:1]
 	}
-	shown := d.chooseSteps(focus, causes.Fits, blamed)
+	shown := d.chooseSteps(focus, fits, blamed)
 	s.Ops = d.chooseDrawn(shown, len(focus.notes), blamed)
 	e.Core = d.prefix(s.Ops)
 	d.chooseCitations(s.Ops)
 	s.LinkInOrder()
 	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool {
-		return l.To == s.Culprit || d.FollowsHints && l.Source == scope.Hinted &&
-			slices.Contains(blamed, opset.IndexOf(e.Pool, l.To))
+		return l.To == s.Culprit || l.Source == scope.Hinted && slices.Contains(found.placed, opset.IndexOf(e.Pool, l.To))
 	}))
 	s.Facts = d.facts(s, focus, shown, others)
-	d.sayRace(s, rival, causes.Fits)
-	d.conclude(s, causes, doubt)
-	// Without keys, nothing tells which failed calls bear on the culprit. So they are cited only for want of a name.
-	if doubt == "" && s.Name == taxonomy.Impossible && d.singleChanges.Fits == nil {
-		s.Advice = append(s.Advice, d.sayFailedWrites(d.failedWrites(), causes.Fits))
-	}
+	d.sayRace(s, found.rival, fits)
+	d.conclude(s, found.causes, found.doubt)
 	// After many right results, a wrong initial value is no likely cause.
-	s.AnyStart = len(d.Steps) > cores.MaxExamined || doubt != ""
+	s.AnyStart = len(d.Steps) > cores.MaxExamined || found.doubt != ""
 	return s
+}
+
+// citeFailedWrites adds advice about the failed calls. Without keys, nothing tells which of them bear on the culprit, so
+// they are cited only for want of a name.
+func (d *diagnosis) citeFailedWrites(s *story.Story, found account) {
+	if found.doubt == "" && s.Name == taxonomy.Impossible {
+		s.Advice = append(s.Advice, d.sayFailedWrites(d.failedWrites(), found.causes.Fits))
+	}
 }
 
 // findCauses tests the hypotheses. doubt is advice if the model itself looks wrong, and otherwise "".
 func (d *diagnosis) findCauses(isRelevant func(int32, repair.Step) bool) (causes repair.Causes, doubt string) {
+	return d.weighAgainstModel(func() repair.Causes { return d.Causes(isRelevant) })
+}
+
+// weighAgainstModel is findCauses for the causes that find returns.
+func (d *diagnosis) weighAgainstModel(find func() repair.Causes) (causes repair.Causes, doubt string) {
 	doubt = d.doubtAboutMissingResults(false)
 	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
-	if causes = d.singleChanges; causes.Fits == nil {     // the bug may have struck several times, or be of another kind
-		causes = d.Causes(isRelevant)
-	}
+	causes = find()
 	if slices.ContainsFunc(causes.Fits, explainsState) {
 		doubt = doubtDespiteCause
 	}
@@ -443,7 +466,7 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 // FittingCauses returns the hypotheses that lead after a short search.
 func FittingCauses(e *cores.Explorer) (fits []repair.Fit) {
 	const workPerOp, mostWork = 7500, 1_250_000
-	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), searches, func(d *diagnosis) {
+	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), func(d *diagnosis) {
 		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
 	})
 	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.

@@ -276,7 +276,7 @@ func (k *keyStory) searchBefore(end int64) finding {
 	if isProgram(e) {
 		work /= mostSearches
 	}
-	d := newDiagnosis(e, e.Part.Explain.Prefix, work, searches, func() model {
+	d := newDiagnosis(e, e.Part.Explain.Prefix, work, func() model {
 		return k.model.ofPart(k.part.Machine(ops, failed), failed)
 	})
 	// The part lacks the order that other keys force, so it may get past the culprit. A later failure is another story.

@@ -257,7 +257,7 @@ func diagnoseBriefly(c *scope.Case, b budget.Budget, ops, start []int32, work in
 	if !IsCustom(e) {
 		return nil
 	}
-	return newDiagnosis(e, start, work, searches, func() model {
+	return newDiagnosis(e, start, work, func() model {
 		if e.Subject.OnDemand {
 			return modelOfTouchedKeys(e, inPool(e, start))
 		}

@@ -31,8 +31,6 @@ type Problem struct {
 	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
-	// FollowsHints says that hints sort the completed writes, so that a replay along them finds the order; see replay.go.
-	FollowsHints bool
 	// LikelyPlace has, by operation, its place in an order that fits the results beyond the dead end, or -1. It may be nil.
 	LikelyPlace []int32
 	// StepsPerResult is what New may spend, beyond Work, for each result by which it lengthens Start.
@@ -88,7 +86,6 @@ type Diagnosis struct {
 	log       *order.Log // may be nil
 	completed int32      // how many operations
 	pending   []int32    // those that may write, sorted by their calls
-	linear    []int32    // with FollowsHints, the completed operations in some order that obeys hard order
 
 	tryer     spec.Tryer
 	branching spec.Nondeterministic // nil if the Machine is deterministic
@@ -122,54 +119,60 @@ func (s Step) Changes() bool { return s.Before != s.After }
 // maxStateBytes limits the memory for the states of the longest order.
 const maxStateBytes = 512 << 20
 
-// New finds the longest order. It returns nil if it is stopped first, or if there is no order to replay.
+// New searches for the longest order. It returns nil if it is stopped first.
 func New(p Problem) *Diagnosis {
-	v := p.Rules.View
-	graph := order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.Stopped)
-	if graph == nil {
+	d := newDiagnosis(p)
+	graph := d.newGraph()
+	if graph == nil || !d.begin(graph) {
 		return nil
 	}
+	work := d.earnWorkForSteps()
+	d.lengthen()
+	d.Work = min(d.Work, work)
+	d.findRefused()
+	return d
+}
+
+// newDiagnosis returns a Diagnosis that can step the model, but has no order yet.
+func newDiagnosis(p Problem) *Diagnosis {
+	v := p.Rules.View
 	d := &Diagnosis{Problem: p, view: v, cache: map[spec.Move][]int32{}, accepted: make([]bool, v.N)}
 	d.tryer = spec.Trying(p.Machine)
 	d.branching = spec.CapabilitiesOf(p.Machine).Nondeterministic
-	if p.FollowsHints {
-		d.Rules = withBindingGaps(p.Rules)
-		// The engine may have placed pending writes without regard to the gaps.
-		if first := slices.IndexFunc(p.Start, func(x int32) bool { return v.Info[x] }); first >= 0 {
-			d.Start = p.Start[:first]
-		}
-		var isAcyclic bool
-		if d.linear, isAcyclic = graph.Linear(); !isAcyclic {
-			return nil
-		}
-		d.sortLinearByHints()
-	}
 	d.log = walk.LogOf(d.Rules)
-	d.edits = map[edit][]outcome{}
-	d.timesOf = map[string]times{}
-	d.resultBits = map[string]int{}
-	d.splits = splitStates{numbers: map[split]int32{}, sides: map[side]*side{}}
-	d.tree = newTree(graph, p.Machine.Init(v.Key[0]), order.ByReturn(v))
-	d.completed = int32(d.frontier.Left)
 	d.pending = slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool {
 		return !v.Info[x] || v.Idle != nil && v.Idle[x]
 	})
 	order.SortBy(d.pending, v.Call)
+	return d
+}
 
+// newGraph returns the graph of hard order, or nil if it is stopped.
+func (d *Diagnosis) newGraph() *order.Graph {
+	return order.NewGraph(d.view.N, d.Rules.Hard, d.view.Info, d.view.Call, d.Stopped)
+}
+
+// begin plants the tree of orders, and follows Start in it. It returns false if it is stopped.
+func (d *Diagnosis) begin(graph *order.Graph) bool {
+	d.edits = map[edit][]outcome{}
+	d.timesOf = map[string]times{}
+	d.resultBits = map[string]int{}
+	d.splits = splitStates{numbers: map[split]int32{}, sides: map[side]*side{}}
+	d.tree = newTree(graph, d.initialState(), order.ByReturn(d.view))
+	d.completed = int32(d.frontier.Left)
 	if !d.followStart() {
-		return nil
+		return false
 	}
 	d.estimateStepWork(d.State())
-	if p.FollowsHints && !d.replayToDeadEnd() {
-		return nil
-	}
-	d.Work += p.WorkPerStep * d.stepWork * int64(len(d.Steps))
-	if work := d.Work; !p.FollowsHints {
-		d.lengthen()
-		d.Work = min(d.Work, work)
-	}
-	d.findRefused()
-	return d
+	return true
+}
+
+func (d *Diagnosis) initialState() int32 { return d.Machine.Init(d.view.Key[0]) }
+
+// earnWorkForSteps adds what WorkPerStep allows to Work, and returns the sum.
+func (d *Diagnosis) earnWorkForSteps() int64 {
+	d.Work += d.WorkPerStep * d.stepWork * int64(len(d.Steps))
+	return d.Work
 }
 
 // followStart makes the legal beginning of Start the longest order. It returns false if it is stopped.

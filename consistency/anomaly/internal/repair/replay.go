@@ -9,6 +9,7 @@ package repair
 import (
 	"slices"
 
+	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/walk"
@@ -29,6 +30,51 @@ const (
 	// enoughChanges is one more than an explanation lists.
 	enoughChanges = 5
 )
+
+// Replay is the work on a Problem whose hints sort the completed writes.
+type Replay struct {
+	*Diagnosis
+	linear []int32 // the completed operations, in some order that obeys hard order
+}
+
+// NewReplay returns a Replay that has taken no step yet.
+func NewReplay(p Problem) *Replay {
+	p.Rules = withBindingGaps(p.Rules)
+	// The engine may have placed pending writes without regard to the gaps.
+	if first := slices.IndexFunc(p.Start, func(x int32) bool { return p.Rules.View.Info[x] }); first >= 0 {
+		p.Start = p.Start[:first]
+	}
+	return &Replay{Diagnosis: newDiagnosis(p)}
+}
+
+// ToDeadEnd finds the longest order, which ends before the first result that does not fit. It returns false if it is
+// stopped first, or if hard order has a cycle.
+func (r *Replay) ToDeadEnd() bool {
+	graph := r.newGraph()
+	if graph == nil {
+		return false
+	}
+	var isAcyclic bool
+	if r.linear, isAcyclic = graph.Linear(); !isAcyclic {
+		return false
+	}
+	r.sortLinearByHints()
+	if !r.begin(graph) {
+		return false
+	}
+	work := r.Work
+	s := r.stretchAtDeadEnd(r.view.N)
+	ops, verdict := s.replay(noChange, longPatience)
+	r.IsExhaustive = verdict == spec.Violation
+	r.Work = work // the patience has limited this work
+	r.Start = slices.Concat(s.before, ops)
+	if !r.followStart() {
+		return false
+	}
+	r.earnWorkForSteps()
+	r.findRefused()
+	return true
+}
 
 // change is one fault, which a replay assumes. It alters the step of the operation at.
 type change struct {
@@ -77,41 +123,45 @@ func withBindingGaps(rules *order.Rules) *order.Rules {
 
 // sortLinearByHints puts each write before the reads of its position, if hard order allows that. It need not demand it,
 // since a write that changes nothing may keep the position of an earlier one.
-func (d *Diagnosis) sortLinearByHints() {
-	if hints := walk.SortingClock(d.Rules); hints != nil {
-		sorted := slices.Clone(d.linear)
+func (r *Replay) sortLinearByHints() {
+	if hints := walk.SortingClock(r.Rules); hints != nil {
+		sorted := slices.Clone(r.linear)
 		order.SortBy(sorted, hints.In)
-		if witness.Obeys(budget.Budget{}, d.view, d.Rules.Hard, sorted) == nil {
-			d.linear = sorted
+		if witness.Obeys(budget.Budget{}, r.view, r.Rules.Hard, sorted) == nil {
+			r.linear = sorted
 		}
 	}
 }
 
-// stretch is a part of the history that follows the first steps of the longest order. It is a Machine for its own
-// operations, with a change.
+// stretch is a part of the history that follows some steps. It is a Machine for its own operations, with a change.
 type stretch struct {
 	d *Diagnosis
 	change
-	before []int32 // those first steps
+	before []int32 // those steps, if they are the first of the longest order
 	start  int32   // the state after them
 	ops    []int32 // sorted
 	rules  *order.Rules
 	linear []int32
 }
 
-// newStretch returns the stretch from shortly before the end of Steps, with at most so many further results.
-func (d *Diagnosis) newStretch(results int) *stretch {
-	first := max(0, len(d.Steps)-replayedSteps)
-	s := &stretch{d: d, start: d.longest.path()[first].state}
-	s.before = algo.Map(d.Steps[:first], func(step Step) int32 { return step.Op })
-	place := order.Places(s.before, d.view.N)
-	isLeft := func(x int32) bool { return place[x] < 0 }
-	completed := algo.Filter(d.linear, isLeft)
-	completed = completed[:min(len(completed), replayedSteps+results)]
-	s.ops = algo.Sorted(slices.Concat(completed, algo.Filter(d.pending, isLeft)))
+// newStretch returns the stretch of these operations. The completed ones must be in an order that obeys hard order.
+func (d *Diagnosis) newStretch(start int32, completed, pending []int32) *stretch {
+	s := &stretch{d: d, start: start, ops: algo.Sorted(slices.Concat(completed, pending))}
 	s.rules = d.Rules.Slice(s.ops, d.view.Slice(s.ops))
-	place = order.Places(s.ops, d.view.N)
-	s.linear = algo.Map(completed, func(x int32) int32 { return place[x] })
+	s.linear = algo.Map(completed, func(x int32) int32 { return opset.IndexOf(s.ops, x) })
+	return s
+}
+
+// stretchAtDeadEnd returns the stretch from shortly before the end of Steps, with at most so many further results.
+func (r *Replay) stretchAtDeadEnd(results int) *stretch {
+	first := max(0, len(r.Steps)-replayedSteps)
+	before := algo.Map(r.Steps[:first], func(step Step) int32 { return step.Op })
+	place := order.Places(before, r.view.N)
+	isLeft := func(x int32) bool { return place[x] < 0 }
+	completed := algo.Filter(r.linear, isLeft)
+	completed = completed[:min(len(completed), replayedSteps+results)]
+	s := r.newStretch(r.longest.path()[first].state, completed, algo.Filter(r.pending, isLeft))
+	s.before = before
 	return s
 }
 
@@ -140,47 +190,37 @@ func (s *stretch) replay(c change, patience int64) ([]int32, spec.Kind) {
 	return algo.Map(result.Order, func(op int32) int32 { return s.ops[op] }), result.Kind
 }
 
-// replayToDeadEnd replaces the longest order by that of a replay. It returns false if it is stopped.
-func (d *Diagnosis) replayToDeadEnd() bool {
-	work := d.Work
-	s := d.newStretch(d.view.N)
-	ops, verdict := s.replay(noChange, longPatience)
-	d.IsExhaustive = verdict == spec.Violation
-	d.Work = work // the patience has limited this work
-	d.Start = slices.Concat(s.before, ops)
-	return d.followStart()
-}
-
-// SingleChanges returns the changes with which a replay reaches the end of the history. It needs FollowsHints, and
+// SingleChanges returns the changes with which a replay reaches the end of the history. It must follow ToDeadEnd, and
 // Refused must not be empty.
-func (d *Diagnosis) SingleChanges() Causes {
+func (r *Replay) SingleChanges() Causes {
 	causes := Causes{IsSettled: true}
-	stretches := []*stretch{d.newStretch(replayedSteps)}
-	if len(stretches[0].before)+len(stretches[0].ops) < d.view.N {
-		stretches = append(stretches, d.newStretch(d.view.N))
+	stretches := []*stretch{r.stretchAtDeadEnd(replayedSteps)}
+	if len(stretches[0].before)+len(stretches[0].ops) < r.view.N {
+		stretches = append(stretches, r.stretchAtDeadEnd(r.view.N))
 	}
 	// A change that fails may use up much of the work, so the most promising come first.
-	suspects := d.suspects()
-	d.measureReach(suspects)
+	suspects := r.suspects()
+	r.measureReach(suspects)
 	algo.SortStableFunc(suspects, func(a, b suspect) int { return b.reach - a.reach })
 	for _, s := range suspects {
 		causes.Tried = algo.AppendNew(causes.Tried, Hypothesis{Kind: s.kind})
 	}
-	hasOtherOrders := len(d.pending) > 0 || d.branching != nil
+	hasOtherOrders := len(r.pending) > 0 || r.branching != nil
 	for _, s := range suspects {
 		patience := int64(longPatience)
 		if s.reach == 0 {
 			patience = shortPatience
 		}
-		if d.isSpent() || len(causes.Fits) == enoughChanges || s.reach == 0 && !hasOtherOrders {
+		if r.isSpent() || len(causes.Fits) == enoughChanges || s.reach == 0 && !hasOtherOrders {
 			causes.IsSettled = s.reach == 0
 			break
 		}
 		if slices.ContainsFunc(causes.Fits, s.isToldBy) {
 			continue
 		}
-		if ops := d.orderWith(s.change, stretches, patience); ops != nil {
-			causes.Fits = append(causes.Fits, d.fitOf(s, ops))
+		if ops := r.orderWith(s.change, stretches, patience); ops != nil {
+			causes.Fits = append(causes.Fits, r.fitOf(s, ops))
+			causes.AreSingleChanges = true
 		}
 	}
 	return causes

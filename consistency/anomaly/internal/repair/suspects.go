@@ -82,18 +82,18 @@ func (d *Diagnosis) extraWrites(n *node, x int32) (list []suspect) {
 func (s suspect) isToldBy(f Fit) bool { return f.Kind == s.kind && f.Cases[0].Op == s.op }
 
 // measureReach sets the reach of each suspect.
-func (d *Diagnosis) measureReach(suspects []suspect) {
-	d.moveTo(d.longest)
-	culprit := d.Refused[0]
+func (r *Replay) measureReach(suspects []suspect) {
+	r.moveTo(r.longest)
+	culprit := r.Refused[0]
 	later := []int32{culprit}
-	for i := 0; i < len(d.linear) && len(later) < nearSteps; i++ {
-		if x := d.linear[i]; x != culprit && !d.frontier.Placed[x] {
+	for i := 0; i < len(r.linear) && len(later) < nearSteps; i++ {
+		if x := r.linear[i]; x != culprit && !r.frontier.Placed[x] {
 			later = append(later, x)
 		}
 	}
 	for i, s := range suspects {
-		before := algo.Map(d.Steps[s.after.length:], func(step Step) int32 { return step.Op })
-		suspects[i].reach = max(0, len(d.follow(s.change, s.after.state, slices.Concat(before, later)))-len(before))
+		before := algo.Map(r.Steps[s.after.length:], func(step Step) int32 { return step.Op })
+		suspects[i].reach = max(0, len(r.follow(s.change, s.after.state, slices.Concat(before, later)))-len(before))
 	}
 }
 

@@ -21,6 +21,8 @@ type Causes struct {
 	// IsSettled says that all other hypotheses were searched long enough to count as beaten.
 	IsSettled bool
 	Tried     []Hypothesis
+	// AreSingleChanges says that a replay has found the Fits, and that there are some.
+	AreSingleChanges bool
 }
 
 // Causes tests the hypotheses. isRelevant tells the changes that seem to bear on a refused operation, which are suspected

@@ -106,6 +106,13 @@ func (sc *Scope) findOrder(c *Case) {
 	algo.SortStableFunc(sc.Hard, func(a, b order.Source) int { return rank[SourceOf(&a)] - rank[SourceOf(&b)] })
 }
 
+// PlacesReads reports whether each operation sees the state at its own place in the order of the hints. Even a read
+// that may see an old version then stands at that version.
+func (c *Case) PlacesReads(sc *Scope) bool {
+	_, isOnlyBound := c.Level.StalenessBound()
+	return sc.SeesLatest || isOnlyBound || c.Level.PlacesReadsByHints(sc.View, c.Oracles)
+}
+
 // SourceOf returns the kind of a relation of hard order.
 func SourceOf(s *order.Source) Source {
 	if s.Hint {
