@@ -71,10 +71,10 @@ func TestBatchesEqualTheWholeFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		want, wantRep, wantErr := Load(path, Options{})
-		o := Options{batch: 1 + r.Int32N(20), window: 150 + r.IntN(400)}
-		got, rep, err := Load(path, o)
+		batch, window := 1+r.Int32N(20), 150+r.IntN(400)
+		got, rep, err := Load(path, InPieces(Options{}, batch, window))
 		if !reflect.DeepEqual(err, wantErr) || !reflect.DeepEqual(rep, wantRep) || !reflect.DeepEqual(got, want) {
-			t.Fatalf("batch %d, window %d: %v, want %v\n%s", o.batch, o.window, err, wantErr, text)
+			t.Fatalf("batch %d, window %d: %v, want %v\n%s", batch, window, err, wantErr, text)
 		}
 	}
 }
@@ -83,46 +83,21 @@ func TestBatchesEqualTheWholeFile(t *testing.T) {
 func TestOrdinaryFilesAreReadOnce(t *testing.T) {
 	r, p := rand.New(rand.NewPCG(7, 8)), place{path: filepath.Join(t.TempDir(), "history")}
 	for range 50 {
-		text, o := randomEDN(r, 0), &Options{batch: 5, window: 200}
+		text, o := randomEDN(r, 0), new(InPieces(Options{}, 5, 200))
 		if err := os.WriteFile(p.path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		src := p.openWindow(o)
-		if _, err := readEDN(src, o, &Report{Order: history.ByLine, Dropped: map[string]int{}}); err != nil || src.window == nil {
+		src := p.openWindow(o, &Mapping{})
+		if _, err := readEDN(src, o, &Report{Order: history.ByLine, Dropped: map[string]int{}}); err != nil || !HasWindow(src) {
 			t.Fatalf("read twice, or %v:\n%s", err, text)
 		}
 		src.close()
 	}
 }
 
-func TestParallelCSVEqualsSequential(t *testing.T) {
-	r := rand.New(rand.NewPCG(9, 10))
-	rows := append(slices.Repeat([]string{"1,a", "\"two\nlines\",\"[1,2]\"", "", "x, y,"}, 20), "1", `a"b,1`, "stop,1")
-	for range 300 {
-		src := &source{text: "a,b\n"}
-		for range 30 {
-			src.text += rows[r.IntN(len(rows))] + "\n"
-		}
-		read := func(workers, size int) (cells []cell, err error) {
-			table, _, _ := src.tableAt(0, ',', 0)
-			err = src.csvBlocks(table, workers, size, func(row *tableRow) error {
-				if cells = append(cells, *row.parsed(0), *row.parsed(1)); row.cells[0].text == "stop" {
-					return errEnough
-				}
-				return nil
-			})
-			return cells, err
-		}
-		want, wantErr := read(0, 1)
-		if got, err := read(1, 1+r.IntN(20)); !slices.Equal(got, want) || !reflect.DeepEqual(err, wantErr) {
-			t.Fatalf("%v, want %v\n%s", err, wantErr, src.text)
-		}
-	}
-}
-
 func TestBystanderInvokesInALaterBatch(t *testing.T) {
 	text := lines("{:type :info :process 1 :f :write :value 1}", "{:type :invoke :process 1 :f :read}")
-	if _, _, err := load(text, Options{batch: 1}); err == nil {
+	if _, _, err := load(text, InPieces(Options{}, 1, 0)); err == nil {
 		t.Error("a completion without an invocation became a note")
 	}
 }

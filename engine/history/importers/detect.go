@@ -46,7 +46,7 @@ func detect(src *source) (name, why string, err error) {
 		}
 	}
 	if (name == "knossos" || name == "jepsen-edn") && isJSON(text) {
-		return "", "", src.noFormat("the file is JSON, but not in a known format; " +
+		return "", "", noFormat(src, "the file is JSON, but not in a known format; "+
 			"write one object for each operation, and name its fields with --map (pinyon help formats)")
 	}
 	if name == "" && err == nil {
@@ -56,14 +56,14 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectLog(src)
 	}
 	if name == "" && err == nil {
-		err = src.noFormat("unknown history format; formats tried: " + formatNames() +
+		err = noFormat(src, "unknown history format; formats tried: "+formatNames()+
 			"; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)")
 	}
 	return name, why, err
 }
 
 // noFormat returns the error for a file in no known format.
-func (s *source) noFormat(message string) error {
+func noFormat(s *source, message string) error {
 	return &history.Error{Path: s.path, Line: 1, Msg: message, NoFormat: true}
 }
 
@@ -84,19 +84,6 @@ func isJSON(text string) bool {
 	return values > 0
 }
 
-// afterComments returns the text from its first line that is neither blank nor a comment, without indentation.
-func afterComments(text string) string {
-	for text != "" && history.IsBlankOrComment(phrase.FirstLine(text)) {
-		_, text, _ = strings.Cut(text, "\n")
-	}
-	return strings.TrimLeft(text, " \t")
-}
-
-// afterSpace returns the text from an offset on, without leading white space.
-func afterSpace(text string, at int) string {
-	return strings.TrimLeft(text[min(at, len(text)):], " \t\r\n,")
-}
-
 // isEventOfS2 reports whether a field is the event of a record of S2, which is an object.
 func isEventOfS2(e entry) bool { return e.key == "event" && e.value.Kind() != history.KindString }
 
@@ -104,13 +91,13 @@ func isEventOfS2(e entry) bool { return e.key == "event" && e.value.Kind() != hi
 // fields of its first object.
 func detectObject(src *source, text string) (name, why string, err error) {
 	if !strings.HasPrefix(afterSpace(text, 1), `"`) {
-		return src.only(kvMap(text))
+		return only(src, kvMap(text))
 	}
 	r := src.jsonFrom(len(src.text) - len(text))
 	// The file may turn out to be a table, so accept the values that only tables have.
-	src.isTable = true
+	r.isTable = true
 	es, err := r.object()
-	src.isTable = false
+	r.isTable = false
 	if err != nil {
 		return "", "", err
 	}
@@ -141,7 +128,7 @@ func detectObject(src *source, text string) (name, why string, err error) {
 	if len(fit) == 0 && chaosAfterState(r) {
 		return "chaos", `JSON lines with "action" after a state`, nil
 	}
-	return src.only(fit)
+	return only(src, fit)
 }
 
 // isJepsenEvent reports whether a JSON object is an event as Jepsen records it. Many other logs have a field "type"
@@ -194,7 +181,7 @@ type guess struct{ name, why string }
 
 // only returns the one guess there is. Several are an error: a format taken for
 // another may give a wrong verdict, and the user knows.
-func (s *source) only(fit []guess) (name, why string, err error) {
+func only(s *source, fit []guess) (name, why string, err error) {
 	switch len(fit) {
 	case 0:
 		return "", "", nil
@@ -305,7 +292,7 @@ func detectAfterComment(src *source) (name, why string, err error) {
 	case strings.HasPrefix(src.text, headerMark):
 		return "jepsen-edn", "Pinyon's own header in a comment", nil
 	case rest[0] == '{':
-		return src.only(kvMap(rest))
+		return only(src, kvMap(rest))
 	case rest[0] == '#':
 		return "jepsen-edn", "a stream of EDN maps after a comment", nil
 	case rest[0] == '[' || rest[0] == '(':
@@ -337,13 +324,13 @@ func detectHash(text string) (name, why string) {
 // detectTable tells the tables whose columns are known.
 func detectTable(src *source) (name, why string, err error) {
 	var fit []guess
-	if src.hasColumns("call_ns", "return_ns", "op") {
+	if hasColumns(src, "call_ns", "return_ns", "op") {
 		fit = append(fit, guess{"turnpike", "the columns call_ns, return_ns and op"})
 	}
-	if src.hasColumns("ClientID", "Kind", "Action") {
+	if hasColumns(src, "ClientID", "Kind", "Action") {
 		fit = append(fit, guess{"turnpike-events", "the columns ClientID, Kind and Action"})
 	}
-	return src.only(fit)
+	return only(src, fit)
 }
 
 // detectLog tells the columns of history.txt from those of a log, and etcd's
@@ -369,7 +356,7 @@ func detectLog(src *source) (name, why string, err error) {
 		return "jepsen-txt", "columns process, type, f, value", nil
 	case t.fitClients > 0 && t.alike == t.ops:
 		etcd.why = fmt.Sprintf("the grammar of %d of %d operations; the first that is not: %v", t.fit, t.ops, t.misfit)
-		return src.only([]guess{etcd, log})
+		return only(src, []guess{etcd, log})
 	}
 	return log.name, log.why, nil
 }

@@ -3,7 +3,6 @@ package importers
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"io"
 	"strconv"
 	"strings"
@@ -14,28 +13,8 @@ import (
 	"pinyon/internal/reading"
 )
 
-// WriteEDN writes raw as Jepsen's history.edn: one map a line, with :index,
-// :time, :type, :process, :f and :value, hints and the node as extra keys, and
-// :error. Loading it gives raw back, and so does loading WriteNative's output of
-// it:
-//
-//   - The first line is a comment that holds the header and says which clock
-//     decides. Other tools pass over it.
-//   - Keys become independent tuples [key value] where every operation has one.
-//   - A process is a number, as Jepsen's clients are; one with another name
-//     keeps it as an extra key.
-//   - What Jepsen's keys cannot say stands in extra keys :pinyon/... .
-//
-// Two things are not kept, as the native format has no place for them either:
-// the time and place of the :info line of an operation without an answer, and
-// the process of a note. Where WriteNative replaces times that contradict the
-// order of lines by positions, the EDN of its output has the positions, and
-// the times as :invoke_time and :return_time.
-//
-// It fails with an *history.Error on an operation without a name, on a line
-// order without lines, and where WriteNative cannot say that an output was not
-// recorded.
-func WriteEDN(w io.Writer, raw *history.Raw) error {
+// writeHistoryAsEDN writes raw so that the builder makes raw of it again; importers.WriteEDN has the details.
+func writeHistoryAsEDN(w io.Writer, raw *history.Raw) error {
 	raw, err := recorded(raw)
 	if err != nil {
 		return err
@@ -212,8 +191,6 @@ func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	}
 	return call, done
 }
-
-func orNull(v history.Value) history.Value { return cmp.Or(v, history.Null) }
 
 // key returns the key of an operation.
 func (e *ednWriter) key(op *rawOp) history.Value {

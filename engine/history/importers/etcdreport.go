@@ -402,20 +402,6 @@ func etcdKVs(asked, answer history.Value) history.Value {
 	return with(count, "kvs", history.Array(kvs...))
 }
 
-func stringMember(name string, v history.Value) history.Member {
-	return history.Member{Key: history.String(name), Value: v}
-}
-
-// object builds an object of names and values in turn.
-func object(pairs ...any) history.Value {
-	members := make([]history.Member, 0, len(pairs)/2)
-	for i := 0; i+1 < len(pairs); i += 2 {
-		members = append(members, stringMember(pairs[i].(string), pairs[i+1].(history.Value)))
-	}
-	v, _ := history.Object(members...) // the names differ
-	return v
-}
-
 // with adds a member to an object.
 func with(v history.Value, name string, value history.Value) history.Value {
 	members, _ := v.Members()

@@ -46,7 +46,7 @@ type event struct {
 type saidFields struct {
 	err   string         // the text of :error
 	extra []history.Hint // fields that are not Jepsen's own
-	rule  *rule          // in a table: that of a completion whose status is a refusal or a miss
+	rule  any            // in a table: the *rule of a completion whose status is a refusal or a miss
 }
 
 // say returns these fields, to be set.
@@ -242,3 +242,7 @@ func (l *eventList) reset() {
 	}
 	l.n = 0
 }
+
+// endless is from where on a number means that an operation never returned:
+// logs write the greatest integer, or what it leaves after a start.
+const endless = 1 << 62

@@ -51,7 +51,7 @@ func FuzzTable(f *testing.F) {
 	f.Add("process=p,in=v,out=v", lines("p,v", "1,[[:w 1 5] [:r 2 nil]]", "1,[]"))
 	f.Add("unit=s", "{:type :info}")
 	f.Fuzz(func(t *testing.T, mapping, text string) {
-		if _, err := (Options{Map: mapping}).Mapping(); err != nil {
+		if _, err := MappingOf(Options{Map: mapping}); err != nil {
 			return
 		}
 		detour(t, text, Options{Map: mapping})
@@ -125,7 +125,7 @@ func detour(t *testing.T, text string, o Options) {
 // loadTwice loads a text; ok is false where it is refused, as it must be.
 func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 	h, r, err := load(text, o)
-	o.batch = 2
+	o = InPieces(o, 2, 0)
 	again, s, errAgain := load(text, o)
 	if (err == nil) != (errAgain == nil) || err != nil && err.Error() != errAgain.Error() {
 		t.Fatalf("%v, and then %v", err, errAgain)
@@ -155,7 +155,8 @@ func wantPlace(t *testing.T, data string, o Options, err error) {
 		t.Fatalf("not a *history.Error that names the file: %v", err)
 	}
 	src, notText := open("-", &Options{Stdin: strings.NewReader(data)})
-	noColumns := o.check() == nil && o.Map == "" && (o.Format == "table" || o.additions != nil)
+	m, badOptions := checkOptions(&o)
+	noColumns := badOptions == nil && !m.HasColumns() && (o.Format == "table" || o.Map != "")
 	if notText != nil || e.Line == 0 && noColumns {
 		return
 	}

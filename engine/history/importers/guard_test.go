@@ -26,7 +26,7 @@ func (f *filler) Read(buffer []byte) (int, error) {
 }
 
 func TestBinaryFileIsRefusedAtItsFirstBytes(t *testing.T) {
-	random := make([]byte, sniffedBytes)
+	random := make([]byte, SniffedBytes)
 	rand.NewChaCha8([32]byte{}).Read(random)
 	for _, start := range []string{"SQLite format 3\x00", strings.ReplaceAll(string(random), "\x00", "a")} {
 		rest := &filler{with: '\n'}

@@ -13,64 +13,6 @@ import (
 	"pinyon/internal/remark"
 )
 
-// Options says how to read a file; the zero value detects everything.
-type Options struct {
-	Format string    // a name of Formats; "": detect
-	Keyed  string    // "yes" or "no": whether event values are [key value]; "" or "auto": detect
-	Order  string    // "file" or "time": which clock decides; "": the format's default
-	Map    string    // the columns of a table, or op.NAME for any format; see MappingText
-	Strict bool      // refuse a process that goes on after an operation without an answer
-	Async  bool      // pair the events of a process with several calls in flight; see also history.SplitAsync
-	Stdin  io.Reader // what the path "-" reads
-	// Content, if set, is read in place of the file at the path.
-	Content io.Reader
-
-	ClockError  int64           // how far a client's clock may step back in a table, in ns; not copied to the header
-	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked
-	Context     context.Context // ends reading early, with its error; nil: nothing does
-	Watches     bool            // also read the watches of an etcd report, for the model watch
-	Statements  bool            // a table with select, begin or commit rows is a log of statements, even without txn=
-
-	// Transactional says that the model takes only transactions, so any statement makes a table a log of statements.
-	Transactional bool
-	// Model is the name of the built-in model that was chosen, if any. The SQL statements of a table become
-	// operations of kv or versioned-kv if it is one of those.
-	Model string
-	// Initial is the stated value of every key at the start, or an object with that of each.
-	Initial          history.Value
-	InitialIsUnknown bool
-	// ReadsAreFresh says that the history will be checked for linearizability, under ClockError.
-	ReadsAreFresh bool
-	// EqualNumbers says that CSV cells such as 1.5 and 1.50 are one number. Otherwise they are never confused.
-	EqualNumbers bool
-	// Vocabulary describes the operations of the model that was chosen. It may be nil.
-	Vocabulary Vocabulary
-	// MeasuresTime says that the verdict depends on lengths of time, as with a staleness bound or a clock error.
-	// The unit of a table's times then matters.
-	MeasuresTime bool
-	// StrictKeys refuses a key that stands for several keys in every format, and not only in tables. It also
-	// refuses a part of a joined key that no row has. A stored proof may be about either.
-	StrictKeys bool
-	// IgnoresNamedUnits accepts a time in another unit than the name of its column says. A stored proof may be about one.
-	IgnoresNamedUnits bool
-	// KeepsTable asks for Report.Table, because the file cannot be read again.
-	KeepsTable bool
-	// ExactTimes takes the times of a table as they are, however coarse they look; see Report.Resolution.
-	ExactTimes bool
-	// ClockErrorIsTotal says that ClockError includes Report.Resolution, as the clock error of a proof does.
-	ClockErrorIsTotal bool
-	// IsIgnored, if set, reports whether the caller will leave out the operations with a name.
-	IsIgnored func(f string) bool
-	// Transcript, if set, gets the text of the file, and how the columns of a table were used.
-	Transcript *Transcript
-
-	literalKeys bool // Map has keys=literal
-
-	additions *Mapping // a Map without columns
-	batch     int32    // for tests; 0: batchSize
-	window    int      // for tests; 0: windowSize
-}
-
 // Defaults are the rules that a format implies. A flag or a header field
 // overrides each of them.
 type Defaults = formatrules.Rules
@@ -126,31 +68,25 @@ func findFormat(name string) (FormatInfo, bool) {
 	return FormatInfo{}, false
 }
 
-// check refuses option values that mean nothing, and sets aside a mapping that
-// names no columns.
-func (o *Options) check() error {
+// checkOptions refuses option values that mean nothing. It returns the mapping, which may be empty.
+func checkOptions(o *Options) (*Mapping, error) {
 	if _, ok := findFormat(o.Format); o.Format != "" && !ok {
-		return fmt.Errorf("unknown format %q; the formats are %s", o.Format, formatNames())
+		return nil, fmt.Errorf("unknown format %q; the formats are %s", o.Format, formatNames())
 	}
-	if o.Map != "" {
-		m, err := o.Mapping()
-		if err != nil {
-			return err
-		}
-		o.literalKeys = m.choices["keys"] == "literal"
-		if !m.HasColumns() {
-			o.Map, o.additions = "", m
-		} else if o.Format != "" && o.Format != "table" {
-			return fmt.Errorf("a mapping of columns applies to the format table, not %s", o.Format)
-		}
+	m, err := MappingOf(*o)
+	if err != nil {
+		return nil, err
+	}
+	if m.HasColumns() && o.Format != "" && o.Format != "table" {
+		return nil, fmt.Errorf("a mapping of columns applies to the format table, not %s", o.Format)
 	}
 	if k := o.Keyed; k != "" && k != "auto" && k != "yes" && k != "no" {
-		return fmt.Errorf("unknown value %q for keyed: auto, yes or no", k)
+		return nil, fmt.Errorf("unknown value %q for keyed: auto, yes or no", k)
 	}
 	if d := o.Order; d != "" && d != "file" && d != "time" {
-		return fmt.Errorf("unknown value %q for order: file or time", d)
+		return nil, fmt.Errorf("unknown value %q for order: file or time", d)
 	}
-	return nil
+	return m, nil
 }
 
 // Load reads the history at path ("-": o.Stdin), whatever its format: a file, a
@@ -159,24 +95,26 @@ func (o *Options) check() error {
 // os.Open. The defaults of the format are reported, not applied: the header
 // holds only what the file itself says.
 func Load(path string, o Options) (*history.Raw, *Report, error) {
-	if err := o.check(); err != nil {
+	m, err := checkOptions(&o)
+	if err != nil {
 		return nil, nil, err
 	}
 	p, err := locate(path)
 	if err != nil {
 		return nil, nil, err
 	}
-	src, err := p.open(&o)
+	src, err := p.open(&o, m)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer src.close()
-	name, why, err := p.tell(src, &o)
+	name, why, err := p.tell(src, &o, m)
 	if err != nil {
 		return nil, nil, err
 	}
 	f, _ := findFormat(name)
 	src.format = name
+	m.prepare(src)
 	r := &Report{Path: p.path, Format: name, Why: why, Defaults: f.Defaults, Order: f.Defaults.Order, Dropped: map[string]int{}}
 	remark.FileReading.Note(&r.Remarks, p.notices...)
 	if p.results != "" {
@@ -191,7 +129,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	if o.Keyed == "yes" && fieldForKey[name] {
 		r.warn("--keyed yes is ignored: the format %s has a key field", name)
 	}
-	if o.KeepsTable && o.Map != "" {
+	if o.KeepsTable && m.HasColumns() {
 		r.Table = src.text
 	}
 	var h *history.Raw
@@ -215,15 +153,14 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)
-	h.Header.LiteralKeys = h.Header.LiteralKeys || o.literalKeys
-	h.Header.LacksVersions = h.Header.LacksVersions || len(r.versions.relied) > 0
+	h.Header.LiteralKeys = h.Header.LiteralKeys || m.hasLiteralKeys()
 	// The reader of tables has checked their keys already.
 	if o.StrictKeys && name != "table" && !h.Header.LiteralKeys {
 		if err := checkKeys(h, keyRules{refuse: h.Errorf}); err != nil {
 			return nil, nil, err
 		}
 	}
-	if err := src.applyMapping(h, &o, r); err != nil {
+	if err := m.apply(src, h, r); err != nil {
 		return nil, nil, err
 	}
 	history.Rebase(h)
@@ -232,21 +169,8 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	}
 	r.Timed = r.Timed && !h.Header.Untimed
 	r.count(h)
-	o.Transcript.add(src, &o)
+	o.Transcript.add(src)
 	return h, r, nil
-}
-
-// applyMapping applies field.NAME and request= of the mapping in o, if it has one, and reports what matched nothing.
-func (s *source) applyMapping(h *history.Raw, o *Options, r *Report) error {
-	m := o.additions
-	if m == nil {
-		m, _ = o.Mapping() // Options.check has accepted it
-	} else if m.request != nil && !takeRequestsFromFields(h, m.request) && h.HasRequests() {
-		r.warnUnmatched("no operation has the fields that request= names in the mapping, so the file's own request ids " +
-			"were used; to make the client a part of those, write request=client+request")
-	}
-	s.reportUnmatched(h, m, r)
-	return renameFields(h, m)
 }
 
 // fieldForKey are the formats whose values are never [key value].
@@ -297,11 +221,25 @@ func byTimes(read reader) reader {
 	}
 }
 
-// refuseLineOrder: where lines may stand in any order, or hold both ends of an
-// operation, their order says nothing of real time.
-func refuseLineOrder(src *source, rep *Report) error {
-	if rep.Order == history.ByLine {
-		return &history.Error{Path: src.path, Msg: "the format " + src.format + " cannot be ordered by file: its lines are not in event order"}
-	}
-	return nil
-}
+// WriteEDN writes raw as Jepsen's history.edn: one map a line, with :index,
+// :time, :type, :process, :f and :value, hints and the node as extra keys, and
+// :error. Loading it gives raw back, and so does loading WriteNative's output of
+// it:
+//
+//   - The first line is a comment that holds the header and says which clock
+//     decides. Other tools pass over it.
+//   - Keys become independent tuples [key value] where every operation has one.
+//   - A process is a number, as Jepsen's clients are; one with another name
+//     keeps it as an extra key.
+//   - What Jepsen's keys cannot say stands in extra keys :pinyon/... .
+//
+// Two things are not kept, as the native format has no place for them either:
+// the time and place of the :info line of an operation without an answer, and
+// the process of a note. Where WriteNative replaces times that contradict the
+// order of lines by positions, the EDN of its output has the positions, and
+// the times as :invoke_time and :return_time.
+//
+// It fails with an *history.Error on an operation without a name, on a line
+// order without lines, and where WriteNative cannot say that an output was not
+// recorded.
+func WriteEDN(w io.Writer, raw *history.Raw) error { return writeHistoryAsEDN(w, raw) }

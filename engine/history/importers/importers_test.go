@@ -197,7 +197,7 @@ var refusals = []struct {
 	{"another key", lines(`{:type :invoke :process 0 :f :read :value [1 nil]}`, `{:type :ok :process 0 :f :read :value [2 5]}`),
 		"-:2: process 0 completes read of key 2, but invoked it on line 1 for key 1", Options{}},
 	{"keyed by demand", `{:type :invoke :process 0 :f :write :value 5}`,
-		"-:1: process 0 invokes write with 5, not with [key value]. " + keyAdvice, Options{Keyed: "yes"}},
+		"-:1: process 0 invokes write with 5, not with [key value]. " + KeyAdvice, Options{Keyed: "yes"}},
 	{"no type", `{:process 0 :f :read}`, "-:1:1: an operation without :type", Options{}},
 	{"a type of the future", `{:process 0 :f :read :type :sleep}`, "-:1:22: unknown :type :sleep; expected invoke, ok, fail or info", Options{}},
 	{"a time that is no integer", `{:process 0 :f :read :type :invoke :time 1.5}`, "-:1:36: :time must be an integer, got 1.5", Options{}},

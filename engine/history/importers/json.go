@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json/jsontext"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 
@@ -20,7 +21,9 @@ type jsonRows struct {
 	from, end int // the part of the source that the decoder reads
 	// isLazy leaves the objects and arrays in fields as entry.literal, for a caller that wants only parts of them.
 	isLazy bool
-	fields []entry // of the last object; the next one reuses the list, so no caller may keep it
+	// isTable accepts what only tables have: the operators of MongoDB, and lines of text between the objects.
+	isTable bool
+	fields  []entry // of the last object; the next one reuses the list, so no caller may keep it
 }
 
 // jsonFrom returns a reader of the text from an offset on.
@@ -147,7 +150,7 @@ func (r *jsonRows) parse(e *entry) (err error) {
 	e.value, err = history.ParseValue(e.src)
 	// A table may have the operators of MongoDB, such as {"$inc": {"n": 1}}, which look like Pinyon's own special
 	// values. Such a field is kept as a text, which a path can still lead into.
-	if err != nil && r.src.isTable && operatorField().MatchString(e.src) {
+	if err != nil && r.isTable && operatorField().MatchString(e.src) {
 		e.value = history.String(e.src)
 		return nil
 	}
@@ -163,20 +166,8 @@ func (s *source) objects(visit func(es []entry, at int) error) error {
 	return s.jsonFrom(0).objects(visit)
 }
 
-// lazyObjects is objects with jsonRows.isLazy.
-func (s *source) lazyObjects(visit func(es []entry, at int) error) error {
-	r := s.jsonFrom(0)
-	r.isLazy = true
-	return r.objects(visit)
-}
-
 func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 	s := r.src
-	if s.layout.rowsAt != nil {
-		if s.besideRows, err = r.enter(s.layout.rowsAt); err != nil {
-			return err
-		}
-	}
 	count := int32(0)
 	element := func() error {
 		if err := s.interrupted(count); err != nil {
@@ -190,12 +181,11 @@ func (r *jsonRows) objects(visit func(es []entry, at int) error) (err error) {
 		}
 		return visit(es, start)
 	}
-	mayHaveText := s.isTable && s.layout.rowsAt == nil
-	if r.nextIs('[') && (!mayHaveText || jsonStart().MatchString(s.text)) {
+	if r.nextIs('[') && (!r.isTable || jsonStart().MatchString(s.text)) {
 		return cmp.Or(r.list("operations", element), r.expectEnd())
 	}
 	for err == nil && r.at() < r.end {
-		if !mayHaveText || r.nextIs('{') {
+		if !r.isTable || r.nextIs('{') {
 			err = element()
 			continue
 		}
@@ -231,4 +221,46 @@ func (r *jsonRows) expectEnd() error {
 		return r.src.errorAt(at, "unexpected text after the end of the history")
 	}
 	return nil
+}
+
+// errEnough ends the reading of rows early.
+var errEnough = fmt.Errorf("enough was read")
+
+// jsonStart matches a text that is empty, or starts with a JSON object or array. A line such as "[INFO] ready" is neither.
+var jsonStart = lazyregexp.New(`^\s*(?:$|\{|\[\s*(?:$|[{\[\]"]))`)
+
+// enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
+// passes over.
+func (r *jsonRows) enter(path []string) (others []string, err error) {
+	for _, wanted := range path {
+		start := r.at()
+		if !r.nextIs('{') {
+			return nil, r.src.errorAt(start, "expected a JSON object, because the mapping has rows=")
+		}
+		var names []string
+		var from, end int // of the wanted value
+		err := r.members(func(name string, _ int) error {
+			at := r.at()
+			err := r.decoder.SkipValue()
+			if name == wanted {
+				from, end = at, r.consumed()
+			} else {
+				names = append(names, name)
+			}
+			return err
+		})
+		if err := cmp.Or(err, r.expectEnd()); err != nil {
+			return nil, err
+		}
+		if end == 0 {
+			return nil, r.src.errorAt(start, "there is no field %q with the operations%s", wanted,
+				likely(wanted, names, "the fields are "))
+		}
+		r.seek(from, end)
+		others = append(others, names...)
+	}
+	if !r.nextIs('[') {
+		return nil, r.src.errorAt(r.at(), "expected a list of operations in %s", strings.Join(path, "."))
+	}
+	return others, nil
 }

@@ -23,7 +23,7 @@ func TestMalformedJSONIsLocated(t *testing.T) {
 		{"[" + event + "\n", "-:2:1: ", "expected ',' or ']' in the list of operations"},
 		{"[" + event + "]\n" + event, "-:2:1: ", "unexpected text after the end of the history"},
 		// A crash can leave zeros in a file. They are not its end.
-		{strings.Repeat(" ", sniffedBytes) + event + "\n\x00" + event, "-:2:1: ", "expected a JSON object"},
+		{strings.Repeat(" ", SniffedBytes) + event + "\n\x00" + event, "-:2:1: ", "expected a JSON object"},
 	} {
 		_, _, err := load(c.text, Options{Format: "elle-json"})
 		if err == nil || !strings.HasPrefix(err.Error(), c.start) || !strings.HasSuffix(err.Error(), c.end) {

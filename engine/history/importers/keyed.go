@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/redact"
 )
 
 // pair is the two halves of a value.
@@ -160,19 +159,4 @@ func (b *builder) unwrapDone(ev, call *event) (called, returned history.Literal,
 			ev.who(), orOp(ev.f), label(done.key), call.line, label(want.key))
 	}
 	return want.value, done.value, err
-}
-
-// orNone shows a value in a message, cut to a length that people read.
-func orNone(s string) string {
-	if s == "" {
-		return "no value"
-	}
-	s = history.Readable(s)
-	if len(s) > 60 {
-		s = redact.Recorded(s) // before it is cut, since the rest of a URL would no longer look like one
-	}
-	if text := []rune(s); len(text) > 60 {
-		return string(text[:57]) + "..."
-	}
-	return s
 }

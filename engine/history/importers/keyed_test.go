@@ -32,7 +32,7 @@ var keyings = []struct{ name, text, want string }{
 		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: pass --keyed no"},
 	{"a cas with its key in the same list", "[1 :invoke :read [3 nil]]\n[2 :invoke :cas [3 5 6]]",
 		"-:2: read [3 nil] looks like [key value], but cas [3 5 6] (line 2) does not: pass --keyed no if no value " +
-			"has a key. " + keyAdvice},
+			"has a key. " + KeyAdvice},
 	{"what the nemesis does", "[1 :invoke :read [3 nil]] [:nemesis :info :kill nil]", "keyed"},
 }
 

@@ -62,18 +62,6 @@ func (l *logLine) endOfName(text string, from int) int {
 	return to
 }
 
-// word returns the bounds of the first word at or after an offset.
-func word(s string, at int) (from, to int) {
-	for at < len(s) && (s[at] == ' ' || s[at] == '\t') {
-		at++
-	}
-	from = at
-	for at < len(s) && s[at] != ' ' && s[at] != '\t' {
-		at++
-	}
-	return from, at
-}
-
 // isOp reports whether the line is an operation. With tabs around the event
 // type it must be one; with spaces it must look like one, because prose may
 // hold such a word too.

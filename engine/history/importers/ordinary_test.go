@@ -70,7 +70,7 @@ func TestVersionsClaimTheirOracle(t *testing.T) {
 }
 
 func TestPositionsInAnyOrder(t *testing.T) {
-	s := &source{text: "ab\n\ncde\nf", lastLine: 1}
+	s := newSource("", "ab\n\ncde\nf", &Options{})
 	for i := range 100 {
 		for _, at := range []int{i / 10, i % 10} {
 			above := strings.Split(s.text[:at], "\n")

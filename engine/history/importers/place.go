@@ -132,32 +132,33 @@ func emptyFolder(dir string) string {
 }
 
 // open reads the place; the parts of an etcd report are opened one by one.
-func (p *place) open(o *Options) (*source, error) {
+func (p *place) open(o *Options, m *Mapping) (*source, error) {
 	if p.parts != nil {
-		return &source{path: p.path, parts: p.parts, ctx: o.Context, lastLine: 1}, nil
+		src := newSource(p.path, "", o)
+		src.parts = p.parts
+		return src, nil
 	}
-	if src := p.openWindow(o); src != nil {
+	if src := p.openWindow(o, m); src != nil {
 		return src, nil
 	}
 	return open(p.path, o)
 }
 
 // tell tells the format, and why it is that.
-func (p *place) tell(src *source, o *Options) (name, why string, err error) {
+func (p *place) tell(src *source, o *Options, m *Mapping) (name, why string, err error) {
 	switch {
-	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && (o.Map != "" || o.additions != nil):
+	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && o.Map != "":
 		return "", "", &history.Error{Path: p.path, Msg: "is an etcd robustness report; to read one of its files in another format, pass that file"}
 	case p.parts != nil:
 		return "etcd-report", p.why, nil
-	case o.Map != "":
+	case m.HasColumns():
 		name, why = "table", "named by a mapping"
 	case o.Format != "":
 		name, why = o.Format, "named by the user"
 	default:
 		name, why, err = detect(src)
 	}
-	if m := o.additions; err == nil && m != nil && (len(m.words)+len(m.units) > 0 || m.choices["autocommit"] != "") &&
-		name != "table" && name != "turnpike" {
+	if err == nil && m.needsTable() && name != "table" && name != "turnpike" {
 		err = src.errorOn(0, "the mapping names no columns, and only op.NAME applies to the format %s", name)
 	}
 	if src.member != "" && err == nil {

@@ -1,7 +1,6 @@
 package importers
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,7 +13,7 @@ import (
 // Porcupine's Operation (github.com/anishathalye/porcupine, porcupine.go), and is
 // none of an etcd report, which has them too.
 func porcupineShape(text string) bool {
-	r := (&source{text: strings.TrimPrefix(afterSpace(text, 0), "["), lastLine: 1}).jsonFrom(0)
+	r := newSource("", strings.TrimPrefix(afterSpace(text, 0), "["), &Options{}).jsonFrom(0)
 	es, _ := r.object() // none if it is no object
 	fields := map[string]history.Value{}
 	for _, e := range es {
@@ -34,12 +33,12 @@ var opNames = []string{"op", "operation", "f", "fn", "func", "function", "method
 
 // readPorcupine reads Porcupine's []Operation as Go prints it in JSON. Input and
 // Output are the user's own types, so their fields are recognized by name.
-func readPorcupine(src *source, o *Options, rep *Report) (*history.Raw, error) {
+func readPorcupine(src *tableSource, o *Options, rep *Report) (*history.Raw, error) {
 	if !porcupineShape(src.text) {
 		return nil, &history.Error{Path: src.path, Msg: "the format table needs a mapping: --map process=client,f=op,in=value,invoke=start,return=end"}
 	}
 	p := &porcupineFields{src: src}
-	if err := src.lazyObjects(p.see); err != nil {
+	if err := src.jsonObjects(true, p.see); err != nil {
 		return nil, err
 	}
 	mapping, err := p.mapping()
@@ -56,7 +55,7 @@ func readPorcupine(src *source, o *Options, rep *Report) (*history.Raw, error) {
 
 // porcupineFields is what the operations of a file hold.
 type porcupineFields struct {
-	src      *source
+	src      *tableSource
 	in, out  []string      // the fields of Input and Output; of Output, without those that say nothing
 	allOut   []string      // all fields of Output
 	plainOut bool          // some Output is not a struct
@@ -226,9 +225,6 @@ func (r *tableReader) readZeroValues(h *history.Raw) {
 		}
 	}
 }
-
-// errEnough ends the reading of rows early.
-var errEnough = fmt.Errorf("enough was read")
 
 // pick finds the name that the list has of those wanted, in any case; "" where it
 // has none.

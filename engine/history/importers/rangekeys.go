@@ -41,15 +41,6 @@ type keyRules struct {
 	statements bool
 }
 
-// checkKeys applies the function of that name to the rows of a table.
-func (r *tableReader) checkKeys(h *history.Raw) error {
-	if r.m.choices["keys"] == "literal" {
-		return nil
-	}
-	refuse := func(i int, format string, args ...any) error { return r.failAt(h, i, "key", format, args...) }
-	return checkKeys(h, keyRules{refuse: refuse, table: true, statements: r.txns != nil})
-}
-
 // keyUse summarizes the operations and steps that have one key or range.
 type keyUse struct {
 	key history.Value

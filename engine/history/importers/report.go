@@ -3,11 +3,13 @@ package importers
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/formatrules"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 	"pinyon/internal/remark"
@@ -22,29 +24,29 @@ type Report struct {
 	// Table is the text of a table, if Options.KeepsTable asks for it.
 	Table string
 
-	Path, Format, Why string          // Path: the file that was read; Why: what told the format
-	Defaults          Defaults        // the rules that the format implies
-	Order             history.OrderBy // the clock that decides: times or lines
-	Timed             bool            // the operations carry recorded times, not positions in the file
-	Keyed             bool            // the values were [key value]
-	OK, Fail, Info    int             // operations by outcome
-	Keys, Processes   int             // how many
-	Notes             int             // lines of processes that are no clients
-	Inversions        int             // how often an event's time is before that of the event above it
-	FirstInversion    int32           // the line of the first
-	Skipped           int             // lines that are no operations
-	SkippedFirst      []string        // the first three, with their numbers
-	Renamed           []string        // new names of processes that went on after an Info
-	Dropped           map[string]int  // fields that no hint can hold, and how often
-	Results           string          // what results.edn beside a Jepsen history says; "": there is none
-	Remarks           spec.Remarks    // what a person should know
-	UnreadWatches     int             // watch.json files of an etcd report, see Options.Watches
-	UnfinishedReads   []int           // in a log of statements: the lines of answered reads in pending transactions
-	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
-	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
-	BareTime          BareTime        // about a table whose times have no unit
-	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
-	versions          versionedValues // see CheckVersions
+	Path, Format, Why string            // Path: the file that was read; Why: what told the format
+	Defaults          formatrules.Rules // the rules that the format implies
+	Order             history.OrderBy   // the clock that decides: times or lines
+	Timed             bool              // the operations carry recorded times, not positions in the file
+	Keyed             bool              // the values were [key value]
+	OK, Fail, Info    int               // operations by outcome
+	Keys, Processes   int               // how many
+	Notes             int               // lines of processes that are no clients
+	Inversions        int               // how often an event's time is before that of the event above it
+	FirstInversion    int32             // the line of the first
+	Skipped           int               // lines that are no operations
+	SkippedFirst      []string          // the first three, with their numbers
+	Renamed           []string          // new names of processes that went on after an Info
+	Dropped           map[string]int    // fields that no hint can hold, and how often
+	Results           string            // what results.edn beside a Jepsen history says; "": there is none
+	Remarks           spec.Remarks      // what a person should know
+	UnreadWatches     int               // watch.json files of an etcd report, see Options.Watches
+	UnfinishedReads   []int             // in a log of statements: the lines of answered reads in pending transactions
+	AbortedReads      int               // in a log of statements: how many answered reads are in failed transactions
+	RowCounts         bool              // SQL statements became operations of kv, so their results are row counts
+	BareTime          BareTime          // about a table whose times have no unit
+	Resolution        int64             // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
+	versions          any               // belongs to the reader of tables; see table.CheckVersions
 }
 
 // BareTime is the first time in a table that is a plain number without a unit, and was read as nanoseconds. It is zero
@@ -129,11 +131,6 @@ func (r *Report) warnOfLeftOut(kind remark.Kind, what string, lines []int32) {
 		where = strings.Replace(where, "line", "lines", 1)
 	}
 	r.add(kind, "%s; make sure that this omits no operation (%s)", what, where)
-}
-
-// warnOfTitles warns of the text above the header of a CSV table whose rows have been read.
-func (r *Report) warnOfTitles(src *source) {
-	r.warnOfLeftOut(remark.TitleSkipped, "the text above the header is left out", src.titles)
 }
 
 func (r *Report) skip(line int32, text string) {
@@ -222,4 +219,22 @@ func (r *Report) Lines() []string {
 		lines = append(lines, r.Results)
 	}
 	return append(lines, phrase.Each(r.Remarks.Texts(), func(w string) string { return "warning: " + w })...)
+}
+
+const validPrefix = "results.edn: :valid? "
+
+// Disputes reports whether results.edn has the opposite of a verdict. If it does not
+// say true or false, it disputes nothing.
+func (r *Report) Disputes(valid bool) bool {
+	said, _, _ := strings.Cut(r.Results, " (")
+	return said == validPrefix+strconv.FormatBool(!valid)
+}
+
+// refuseLineOrder: where lines may stand in any order, or hold both ends of an
+// operation, their order says nothing of real time.
+func refuseLineOrder(src *source, rep *Report) error {
+	if rep.Order == history.ByLine {
+		return &history.Error{Path: src.path, Msg: "the format " + src.format + " cannot be ordered by file: its lines are not in event order"}
+	}
+	return nil
 }

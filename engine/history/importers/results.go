@@ -4,13 +4,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
 )
-
-const validPrefix = "results.edn: :valid? "
 
 // resultsBeside returns the results.edn of a Jepsen store's history, or "".
 func resultsBeside(path string) string {
@@ -47,13 +44,6 @@ func readResults(path string) string {
 		line += " (" + strings.Join(parts, ", ") + ")"
 	}
 	return line
-}
-
-// Disputes reports whether results.edn has the opposite of a verdict. If it does not
-// say true or false, it disputes nothing.
-func (r *Report) Disputes(valid bool) bool {
-	said, _, _ := strings.Cut(r.Results, " (")
-	return said == validPrefix+strconv.FormatBool(!valid)
 }
 
 // deepResults lists the maps inside v whose :valid? is not true, by the names

@@ -153,11 +153,11 @@ func (r *tableReader) makeRule(kind rowKind) *rule {
 	// Without a model, a name such as poll does not tell whether the operation takes an input.
 	isUnknown := !u.operation.HasInput && !u.operation.HasOutput &&
 		(u.operation.kind == opname.Other || u.operation.kind == opname.Take)
-	hasTwoValues := u.operation.hasTwoValues() || isUnknown && !u.isShared
+	hasTwoValues := hasTwoValues(u.operation) || isUnknown && !u.isShared
 	// The name of an increment says what its cell is, or else divideSharedCell has asked.
 	sharesInput := !u.skipsInput && len(u.resultColumns) < len(out)
 	u.sharesInputUnasked = hasOneRow && sharesInput && r.m.ownNames[name]["in"] == "" &&
-		!u.operation.isIncrement() && hasTwoValues
+		!isIncrement(u.operation) && hasTwoValues
 	switch {
 	case r.m.meaningOf(status) != "":
 		r.takeAnswer(u, status)

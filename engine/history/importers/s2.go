@@ -110,7 +110,7 @@ func (r *s2Reader) call(ev *event, start, id history.Value, at int) error {
 		return r.src.errorAt(at, "unknown start %s; expected Append, Read or CheckTail", orNone(name))
 	}
 	r.calls[s2Call{ev.process, id}] = ev.f
-	ev.setInput(ev.take(fields))
+	ev.setInput(take(ev, fields))
 	return nil
 }
 
@@ -132,13 +132,13 @@ func (r *s2Reader) answer(ev *event, finish, id history.Value, at int) error {
 	if how.kind != evOK {
 		ev.say().err = name
 	}
-	ev.setOutput(ev.take(fields))
+	ev.setOutput(take(ev, fields))
 	return nil
 }
 
 // take returns the fields of an event without those that are null, and keeps
 // those that say something of the order as hints.
-func (ev *event) take(fields history.Value) history.Value {
+func take(ev *event, fields history.Value) history.Value {
 	members, ok := fields.Members()
 	if !ok {
 		return fields

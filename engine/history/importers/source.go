@@ -2,10 +2,8 @@ package importers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"pinyon/engine/history"
@@ -14,7 +12,6 @@ import (
 
 // source is the text of a file, with positions in it.
 type source struct {
-	isTable            bool // the text is being read as rows
 	path, text, format string
 	member             string   // of the archive that path is; "" where it is none
 	parts              []string // the files of an etcd report, in place of text
@@ -26,68 +23,16 @@ type source struct {
 
 	names, plainNames resolver // with and without the chosen model; see resolve
 
-	layout     layout   // of a table
-	titles     []int32  // the numbers of the lines above the header of a CSV table, unless they are blank or comments
-	besideRows []string // the fields that layout.rowsAt passes over
-
 	exact bool // -1 is a time like any other
 
 	colAt, lineStart int // the latest position that col was asked for, and where its line starts
 	lastAt, lastLine int // the latest position asked for; lines are counted from there
-
-	looseWords map[looseWord]int32 // in logfmt, the first line of each
-}
-
-// open reads the file at path, or stdin, unpacks it, and has its text in UTF-8.
-func open(path string, o *Options) (*source, error) {
-	text, err := readAll(path, o)
-	if err != nil {
-		return nil, err
-	}
-	text, member, err := unpackAll(path, text, o)
-	if err != nil {
-		return nil, err
-	}
-	if text, err = decodeText(path, text); err != nil {
-		return nil, err
-	}
-	src := newSource(path, text, o)
-	src.member = member
-	return src, nil
 }
 
 func newSource(path, text string, o *Options) *source {
 	src := &source{path: path, text: text, ctx: o.Context, lastLine: 1, matchedOps: map[string]bool{}}
 	src.names.vocabulary = o.Vocabulary
-	if o.additions != nil {
-		src.ops = o.additions.ops
-	}
 	return src
-}
-
-// readAll reads a file or stdin into one string, without a second copy where
-// the size is known.
-func readAll(path string, o *Options) (string, error) {
-	r, size := o.Stdin, 0
-	if o.Content != nil {
-		r = o.Content
-		if inMemory, ok := r.(interface{ Len() int }); ok {
-			size = inMemory.Len()
-		}
-	} else if path != "-" {
-		file, err := os.Open(path)
-		if err != nil {
-			return "", err
-		}
-		defer file.Close()
-		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
-			size = int(info.Size())
-		}
-		r = file
-	} else if r == nil {
-		return "", errors.New("no standard input to read")
-	}
-	return readSized(path, r, size, o)
 }
 
 func readSized(path string, r io.Reader, size int, o *Options) (string, error) {

@@ -19,7 +19,7 @@ import (
 type tableReader struct {
 	nullWords []string // those of nil= in the mapping
 
-	src         *source
+	src         *tableSource
 	m           *Mapping
 	opts        *Options
 	rep         *Report
@@ -62,19 +62,20 @@ type tableField struct {
 // readTable reads CSV and JSON Lines by the user's mapping, or by the one that
 // Porcupine's operations have.
 func readTable(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	if o.Map != "" {
-		return readMapped(src, o.Map, o, rep)
+	if m, _ := MappingOf(*o); m.HasColumns() { // Load has accepted it
+		return readMapped(&tableSource{source: src}, o.Map, o, rep)
 	}
-	return readPorcupine(src, o, rep)
+	return readPorcupine(&tableSource{source: src}, o, rep)
 }
 
 // readMapped reads a table by a mapping. Without txn=, a select, begin, commit or rollback shows that
 // its rows are statements, unless one of them is no statement at all.
-func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.Raw, error) {
+func readMapped(src *tableSource, mapping string, o *Options, rep *Report) (*history.Raw, error) {
 	m, err := parseMapping(mapping, o.Order)
 	if err != nil {
 		return nil, err
 	}
+	m.isOfFormat = mapping != o.Map
 	src.layout = m.layout
 	clean := *rep
 	rows := mappedRows
@@ -111,7 +112,7 @@ const (
 	statementRows
 )
 
-func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
+func readRows(src *tableSource, m *Mapping, rows tableKind, decimalsAreText bool, o *Options, rep *Report) (*history.Raw, error) {
 	r := &tableReader{kind: rows, src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
 	r.opts = o
 	r.warned = map[string]bool{}
@@ -121,7 +122,8 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 	r.rules = map[rowKind]*rule{}
 	r.firstStatus = map[string]cell{}
 	r.decimals = tableDecimals{byText: map[string]int{}, asText: decimalsAreText}
-	if more := o.additions; more != nil {
+	if m.isOfFormat && o.Map != "" {
+		more, _ := MappingOf(*o) // Load has accepted it
 		m.ops, m.units, src.ops = more.ops, more.units, nil
 		maps.Copy(m.words, more.words)
 		m.choices = more.choices
@@ -140,10 +142,10 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 		if o.Order == "" && m.columns["time"] == nil {
 			rep.Order = history.ByLine
 		}
-	} else if err := refuseLineOrder(src, rep); err != nil && !m.noClock {
+	} else if err := refuseLineOrder(src.source, rep); err != nil && !m.noClock {
 		return nil, err
 	} else {
-		r.x = newIntervals(src)
+		r.x = newIntervals(src.source)
 	}
 	if m.derives {
 		var err error
@@ -166,7 +168,8 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 	if err != nil {
 		return nil, err
 	}
-	o.Transcript.noteTable(r)
+	unjoined := r.x
+	o.Transcript.noteTable(func(f *WrittenFile) { r.transcribe(f, unjoined) })
 	rep.BareTime = r.bareTime()
 	if o.MeasuresTime {
 		if err := r.checkUnit(); err != nil {
@@ -191,6 +194,7 @@ func readRows(src *source, m *Mapping, rows tableKind, decimalsAreText bool, o *
 
 // finish completes the history of a table that has been read without an error.
 func (r *tableReader) finish(h *history.Raw) {
+	h.Header.LacksVersions = h.Header.LacksVersions || len(versionsOf(r.rep).relied) > 0
 	r.addFaults(h) // before the rows are read again
 	r.warnOfWhatIsLeftOut()
 	r.doubtRepeatedInputs(h)
@@ -205,7 +209,7 @@ func (r *tableReader) finish(h *history.Raw) {
 // warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
 func (r *tableReader) warnOfWhatIsLeftOut() {
 	r.warnOfUnmappedConditions()
-	r.rep.warnOfTitles(r.src)
+	r.src.warnOfTitles(r.rep)
 	skipped := phrase.Counted(len(r.unknown), "line that has", "lines that have")
 	r.rep.warnOfLeftOut(remark.LinesSkipped, "skip= leaves out "+skipped+" no "+r.m.joined("f"), r.unknown)
 	if r.m.columns["version"] != nil && r.m.columns["if"] == nil {
@@ -238,7 +242,7 @@ func (r *tableReader) assemble() (*history.Raw, error) {
 		if err := r.orderEvents(); err != nil {
 			return nil, err
 		}
-		return build(r.src, &r.events, r.opts, r.rep)
+		return build(r.src.source, &r.events, r.opts, r.rep)
 	}
 	r.orderByTimestamps()
 	r.findResolution()
@@ -351,8 +355,8 @@ func (r *tableReader) checkSeen() error {
 }
 
 // firstNames are the names in the first JSON object, and paths to their members.
-func (s *source) firstNames() (names []string) {
-	s.objects(func(es []entry, _ int) error {
+func (s *tableSource) firstNames() (names []string) {
+	s.jsonObjects(false, func(es []entry, _ int) error {
 		(&tableRow{fields: es}).eachCell(func(name string, _ history.Value) bool {
 			names = append(names, name)
 			return !strings.Contains(name, ".")
@@ -750,4 +754,13 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 	}
 	op.Hints = latestHints(op.Hints)
 	return r.readRequest(row, op)
+}
+
+// checkKeys applies the function of that name in rangekeys.go to the rows of a table.
+func (r *tableReader) checkKeys(h *history.Raw) error {
+	if r.m.hasLiteralKeys() {
+		return nil
+	}
+	refuse := func(i int, format string, args ...any) error { return r.failAt(h, i, "key", format, args...) }
+	return checkKeys(h, keyRules{refuse: refuse, table: true, statements: r.txns != nil})
 }

@@ -10,16 +10,13 @@ type Cell struct {
 	Text   string // a string without its quotes, and any other value as JSON
 }
 
-// EachCell calls visit with the filled cells of the table at path, row by row. o.Map must describe that table.
-func EachCell(path string, o Options, visit func(Cell)) error {
-	m, err := o.Mapping()
+// eachCellOf calls visit with the filled cells of a table, row by row. o.Map must describe that table.
+func eachCellOf(file *source, o Options, visit func(Cell)) error {
+	m, err := MappingOf(o)
 	if err != nil {
 		return err
 	}
-	src, err := open(path, &o)
-	if err != nil {
-		return err
-	}
+	src := &tableSource{source: file}
 	src.layout = m.layout
 	if err := m.settleJoins(src); err != nil {
 		return err

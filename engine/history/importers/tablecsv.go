@@ -31,7 +31,7 @@ type csvBlock struct {
 }
 
 // csvRows calls visit with each row after the header.
-func (s *source) csvRows(t *csvTable, visit func(*tableRow) error) error {
+func (s *tableSource) csvRows(t *csvTable, visit func(*tableRow) error) error {
 	if optional := s.layout.optional; optional != "" && columnOf(t.names, optional) < 0 {
 		return s.errorOn(int32(t.above+1), "there is no column %q for optional=%s", optional,
 			likely(optional, t.names, "the columns are "))
@@ -44,7 +44,7 @@ func (s *source) csvRows(t *csvTable, visit func(*tableRow) error) error {
 
 // csvBlocks is csvRows with blocks of about size cells, which are split by the caller (workers is 0) or by one
 // other goroutine (workers is 1).
-func (s *source) csvBlocks(t *csvTable, workers, size int, visit func(*tableRow) error) error {
+func (s *tableSource) csvBlocks(t *csvTable, workers, size int, visit func(*tableRow) error) error {
 	row := &tableRow{src: s, table: t}
 	// The first function fills a block, and reports whether it is the last. The second consumes the blocks in
 	// order.
@@ -80,7 +80,7 @@ func isColumnName(text, name string) bool {
 
 // csvRow adds the next row to b, unless the row is blank, a drawn rule such as "---", or the header once more, as where
 // files were joined. It returns io.EOF after the last row.
-func (s *source) csvRow(t *csvTable, b *csvBlock) error {
+func (s *tableSource) csvRow(t *csvTable, b *csvBlock) error {
 	start := t.r.InputOffset()
 	record, err := t.r.Read()
 	switch {
@@ -122,7 +122,7 @@ func (s *source) csvRow(t *csvTable, b *csvBlock) error {
 
 // isQuoted reports whether cell i of the row that was just read starts with a quote. start is the offset of the reader
 // before that row.
-func (s *source) isQuoted(t *csvTable, start int64, i int) bool {
+func (s *tableSource) isQuoted(t *csvTable, start int64, i int) bool {
 	rest := strings.TrimLeft(s.text[int64(len(s.text))-t.size+start:], "\r\n") // the reader skips empty lines
 	firstLine, _ := t.r.FieldPos(0)
 	line, column := t.r.FieldPos(i)
@@ -139,7 +139,7 @@ func isNested(text string) bool {
 }
 
 // checkWidth refuses the row that was just read if it has too many cells, or lacks one that is not optional.
-func (s *source) checkWidth(t *csvTable, record []string) error {
+func (s *tableSource) checkWidth(t *csvTable, record []string) error {
 	cells := len(record)
 	for cells > t.width && strings.TrimSpace(record[cells-1]) == "" {
 		cells-- // a separator at the end of the row

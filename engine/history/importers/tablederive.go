@@ -202,8 +202,8 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		}
 	}
 	if r.m.columns["version"] != nil {
-		d.versions = &r.rep.versions
-		*d.versions = newVersionedValues(r)
+		d.versions = new(newVersionedValues(r))
+		r.rep.versions = d.versions
 		defer func(clock, took tableClock) { r.clock, r.took = clock, took }(r.clock, r.took) // the times are read again
 		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err

@@ -155,7 +155,7 @@ func (r *tableReader) orderEvents() error {
 		}
 	}
 	if r.opts.Async {
-		if err := separateCalls(r.src, &r.events, r.rep); err != nil {
+		if err := separateCalls(r.src.source, &r.events, r.rep); err != nil {
 			return err
 		}
 	}
@@ -260,7 +260,7 @@ func (r *tableReader) takeKeyOfCall(call, done *event) {
 // takes the call, as a completion need not name its operation.
 func (r *tableReader) settleOutput(call, done *event) {
 	if said := done.own.saidFields; said != nil && said.rule != nil {
-		kind := said.rule.kind
+		kind := said.rule.(*rule).kind
 		kind.f = call.f
 		u := r.ruleFor(kind)
 		out := cell{line: int(done.line)}

@@ -69,11 +69,19 @@ func (v *versionedValues) showsNewVersions() bool {
 	return len(v.replaced) > 0
 }
 
+// versionsOf returns what the file of a report has shown of versions, which is nothing unless it was read with version=.
+func versionsOf(report *Report) *versionedValues {
+	if v, ok := report.versions.(*versionedValues); ok {
+		return v
+	}
+	return &versionedValues{}
+}
+
 // CheckVersions returns an error if a condition in one of several tables is ambiguous, given the rows of all.
 func CheckVersions(reports []*Report) error {
 	sums := map[keyAnd]*storedValue{}
 	for _, report := range reports {
-		for of, s := range report.versions.stored {
+		for of, s := range versionsOf(report).stored {
 			if sum := sums[of]; sum != nil {
 				sum.writes += s.writes
 				sum.shown += s.shown
@@ -88,7 +96,7 @@ func CheckVersions(reports []*Report) error {
 		}
 	}
 	for _, report := range reports {
-		own := &report.versions
+		own := versionsOf(report)
 		if i := slices.IndexFunc(own.relied, func(of keyAnd) bool { return own.isAmbiguous(of.key, sums[of]) }); i >= 0 {
 			return own.stored[own.relied[i]].doubt
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // settleJoins undoes each join that is the name of one column of the table, and refuses those that mean nothing.
-func (m *Mapping) settleJoins(src *source) error {
+func (m *Mapping) settleJoins(src *tableSource) error {
 	for _, name := range algo.SortedKeys(m.columns) {
 		switch {
 		case len(m.columns[name]) == 1:
@@ -27,7 +27,7 @@ func (m *Mapping) settleJoins(src *source) error {
 
 // hasWholeName reports whether the a+b of an assignment is the name of one column. The first row that has either that
 // column or both a and b decides. If it has all three, only inputs and outputs take a and b.
-func (s *source) hasWholeName(m *Mapping, name string) (found bool) {
+func (s *tableSource) hasWholeName(m *Mapping, name string) (found bool) {
 	whole, _ := newColumn(m.joined(name)).ofAnswer()
 	isHeader := func(names []string) error {
 		found = whole.indexIn(names) >= 0

@@ -16,45 +16,9 @@ type layout struct {
 	optional string
 }
 
-// enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
-// passes over.
-func (r *jsonRows) enter(path []string) (others []string, err error) {
-	for _, wanted := range path {
-		start := r.at()
-		if !r.nextIs('{') {
-			return nil, r.src.errorAt(start, "expected a JSON object, because the mapping has rows=")
-		}
-		var names []string
-		var from, end int // of the wanted value
-		err := r.members(func(name string, _ int) error {
-			at := r.at()
-			err := r.decoder.SkipValue()
-			if name == wanted {
-				from, end = at, r.consumed()
-			} else {
-				names = append(names, name)
-			}
-			return err
-		})
-		if err := cmp.Or(err, r.expectEnd()); err != nil {
-			return nil, err
-		}
-		if end == 0 {
-			return nil, r.src.errorAt(start, "there is no field %q with the operations%s", wanted,
-				likely(wanted, names, "the fields are "))
-		}
-		r.seek(from, end)
-		others = append(others, names...)
-	}
-	if !r.nextIs('[') {
-		return nil, r.src.errorAt(r.at(), "expected a list of operations in %s", strings.Join(path, "."))
-	}
-	return others, nil
-}
-
 // firstRow returns the table that starts after any blank lines and comments, without having read a row of it. The
 // separator is the first with which the first row has a number of cells that fits. If there is none, the table is nil.
-func (s *source) firstRow(fits func(cells int) bool) *csvTable {
+func (s *tableSource) firstRow(fits func(cells int) bool) *csvTable {
 	at := len(s.text) - len(afterComments(s.text))
 	above := strings.Count(s.text[:at], "\n")
 	for _, separator := range ",\t;| " {
@@ -67,8 +31,8 @@ func (s *source) firstRow(fits func(cells int) bool) *csvTable {
 	return nil
 }
 
-// rowsWithoutHeader is source.rows for a table whose columns are named by header=.
-func (s *source) rowsWithoutHeader(check func(names []string) error, visit func(*tableRow) error) error {
+// rowsWithoutHeader is tableSource.rows for a table whose columns are named by header=.
+func (s *tableSource) rowsWithoutHeader(check func(names []string) error, visit func(*tableRow) error) error {
 	names := s.layout.header
 	t := cmp.Or(s.firstRow(func(cells int) bool { return cells == len(names) }),
 		s.firstRow(func(cells int) bool { return cells > 1 && cells < len(names) }))

@@ -80,7 +80,7 @@ type looseWord struct{ field, word string }
 
 // logfmtRows calls visit with each line that is not blank. A date without a name is called time, and the other words
 // without one word1, word2 and so on.
-func (s *source) logfmtRows(visit func(*tableRow) error) error {
+func (s *tableSource) logfmtRows(visit func(*tableRow) error) error {
 	at := 0
 	s.looseWords = map[looseWord]int32{}
 	row := &tableRow{}

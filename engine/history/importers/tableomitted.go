@@ -77,7 +77,7 @@ func (r *tableReader) mayNeed(role string) bool {
 // the rule of the row, or nil if the row is only a call.
 func (r *tableReader) doubtOmittedCells(row *tableRow, u *rule) {
 	r.omissions.hasError = false
-	if r.opts.Map == "" { // the mapping is that of a format
+	if r.m.isOfFormat {
 		return
 	}
 	top := &r.omissions.row

@@ -49,7 +49,7 @@ func (r *tableReader) takesNoInput(operation *resolved) bool {
 }
 
 // hasTwoValues reports whether the operation may take a value and return one, so that a single cell may be either.
-func (op *resolved) hasTwoValues() bool {
+func hasTwoValues(op *resolved) bool {
 	answersYesOrNo := op.kind.IsConditional() || op.kind.ReturnsNoValue() || op.succeedsByEcho()
 	isToldByForm := op.kind == opname.Transaction || isScan(op.Name)
 	hasBoth := op.HasInput && op.HasOutput || op.kind == opname.Receive || op.Name == "swap"
@@ -60,11 +60,11 @@ func (op *resolved) hasTwoValues() bool {
 // operation f has there. vocabulary may be nil.
 func NeedsOwnCell(f string, vocabulary Vocabulary) bool {
 	op := (&resolver{vocabulary: vocabulary}).resolve(f)
-	return op.hasTwoValues() && !op.isIncrement() && !op.kind.Finds()
+	return hasTwoValues(op) && !isIncrement(op) && !op.kind.Finds()
 }
 
 // isIncrement reports whether the operation has a name such as incr or decr-by.
-func (op *resolved) isIncrement() bool {
+func isIncrement(op *resolved) bool {
 	_, isListed := amountNames[strings.TrimSuffix(op.squeezed, "by")]
 	return isListed
 }

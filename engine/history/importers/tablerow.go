@@ -10,14 +10,38 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
+
+// tableSource is the text of a table, with what is known of its layout.
+type tableSource struct {
+	*source
+	isTable    bool // the text is being read as rows
+	layout     layout
+	titles     []int32  // the numbers of the lines above the header of a CSV table, unless they are blank or comments
+	besideRows []string // the fields that layout.rowsAt passes over
+
+	looseWords map[looseWord]int32 // in logfmt, the first line of each
+}
+
+// jsonObjects is jsonRows.objects for the rows of a table. isLazy is as in jsonRows.
+func (s *tableSource) jsonObjects(isLazy bool, visit func(es []entry, at int) error) (err error) {
+	r := s.jsonFrom(0)
+	r.isLazy = isLazy
+	r.isTable = s.isTable
+	if s.layout.rowsAt != nil {
+		if s.besideRows, err = r.enter(s.layout.rowsAt); err != nil {
+			return err
+		}
+	}
+	return r.objects(visit)
+}
 
 // tableRow is a row of a CSV table or one JSON object.
 type tableRow struct {
-	src  *source
+	src  *tableSource
 	line int32
 	at   int // the offset of a JSON object
 
@@ -61,7 +85,7 @@ type cell struct {
 // rows calls visit with each row of a CSV table that has a header line, or with
 // each object of JSON Lines or an array. check sees the names of the columns
 // first, and refuses those that are none; of JSON there are none. visit must not keep the row.
-func (s *source) rows(check func(names []string) error, visit func(*tableRow) error) error {
+func (s *tableSource) rows(check func(names []string) error, visit func(*tableRow) error) error {
 	if s.layout.header != nil {
 		return s.rowsWithoutHeader(check, visit)
 	}
@@ -69,7 +93,7 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if s.layout.rowsAt != nil || isJSON && !s.hasHeader(check) {
 		s.isTable = true
 		var row tableRow
-		return s.lazyObjects(func(es []entry, at int) error {
+		return s.jsonObjects(true, func(es []entry, at int) error {
 			row = tableRow{src: s, line: s.line(at), at: at, fields: es}
 			return visit(&row)
 		})
@@ -85,6 +109,11 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	return s.csvRows(t, visit)
 }
 
+// warnOfTitles warns of the text above the header of a CSV table whose rows have been read.
+func (s *tableSource) warnOfTitles(r *Report) {
+	r.warnOfLeftOut(remark.TitleSkipped, "the text above the header is left out", s.titles)
+}
+
 // titlesIn returns the numbers of the lines of a text that have words, other than comments and Excel's line sep=;.
 func titlesIn(text string) (numbers []int32) {
 	for i, line := range strings.Split(text, "\n") {
@@ -97,14 +126,11 @@ func titlesIn(text string) (numbers []int32) {
 	return numbers
 }
 
-// jsonStart matches a text that is empty, or starts with a JSON object or array. A line such as "[INFO] ready" is neither.
-var jsonStart = lazyregexp.New(`^\s*(?:$|\{|\[\s*(?:$|[{\[\]"]))`)
-
 // headSize is how many bytes at the start of a text are enough to tell its notation.
 const headSize = 1 << 14
 
 // likelyNotation reports whether most of the first lines are JSON or logfmt, and not CSV. Prose counts for none.
-func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
+func (s *tableSource) likelyNotation() (isJSON, isLogfmt bool) {
 	var objects, pairs, separated, commasAbove int
 	for line := range strings.Lines(s.text[:min(len(s.text), headSize)]) {
 		commas := strings.Count(line, ",")
@@ -123,8 +149,8 @@ func (s *source) likelyNotation() (isJSON, isLogfmt bool) {
 }
 
 // hasHeader reports whether the text is a CSV table with a header that check accepts.
-func (s *source) hasHeader(check func(names []string) error) bool {
-	t, _ := (&source{text: s.text[:min(len(s.text), headSize)]}).header(check)
+func (s *tableSource) hasHeader(check func(names []string) error) bool {
+	t, _ := (&tableSource{source: &source{text: s.text[:min(len(s.text), headSize)]}}).header(check)
 	return t != nil
 }
 
@@ -142,7 +168,7 @@ const titleLines = 20
 // header finds the line with the names of the columns: the first that check
 // takes, with any of the usual separators. Where there is none, the error is
 // about the line with the most names. It returns nil where there is no line.
-func (s *source) header(check func(names []string) error) (*csvTable, error) {
+func (s *tableSource) header(check func(names []string) error) (*csvTable, error) {
 	var worst error
 	most, at := 0, 0
 	for above := 0; above < titleLines && at < len(s.text); above++ {
@@ -177,7 +203,7 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 }
 
 // needColumns rejects a header that lacks one of the wanted columns.
-func (s *source) needColumns(names []string, wanted ...string) error {
+func (s *tableSource) needColumns(names []string, wanted ...string) error {
 	for _, name := range wanted {
 		if columnOf(names, name) < 0 {
 			return s.noColumn(name, names)
@@ -186,8 +212,9 @@ func (s *source) needColumns(names []string, wanted ...string) error {
 	return nil
 }
 
-// hasColumns reports whether the text is a CSV table with these columns.
-func (s *source) hasColumns(wanted ...string) bool {
+// hasColumns reports whether src is a CSV table with these columns.
+func hasColumns(src *source, wanted ...string) bool {
+	s := &tableSource{source: src}
 	return strings.Contains(strings.ToLower(s.text[:min(len(s.text), headSize)]), strings.ToLower(wanted[0])) &&
 		s.hasHeader(func(names []string) error { return s.needColumns(names, wanted...) })
 }
@@ -196,7 +223,7 @@ func (s *source) hasColumns(wanted ...string) bool {
 func countNamed(names []string) int { return algo.Count(names, func(n string) bool { return n != "" }) }
 
 // tableAt reads the names of columns at an offset.
-func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {
+func (s *tableSource) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {
 	t := &csvTable{r: newCSVReader(s.text[at:], comma), size: int64(len(s.text) - at), above: above, found: map[string]int{}}
 	header, err := t.r.Read()
 	if err != nil {
@@ -265,7 +292,7 @@ func (c column) indexIn(names []string) int {
 	return i
 }
 
-func (s *source) csvError(err error, above int) error {
+func (s *tableSource) csvError(err error, above int) error {
 	if parse, ok := errors.AsType[*csv.ParseError](err); ok {
 		return &history.Error{Path: s.path, Line: parse.Line + above, Col: parse.Column, Msg: parse.Err.Error()}
 	}
@@ -273,7 +300,7 @@ func (s *source) csvError(err error, above int) error {
 }
 
 // noColumn says that a CSV table lacks a column.
-func (s *source) noColumn(column string, names []string) error {
+func (s *tableSource) noColumn(column string, names []string) error {
 	names = slices.DeleteFunc(slices.Clone(names), func(n string) bool { return n == "" })
 	msg := "there is no column " + ednString(column) + likely(column, names, "the columns are ")
 	return &history.Error{Path: s.path, Line: 1, Msg: msg}

@@ -54,15 +54,12 @@ func (r SampleRow) Text(column string) string {
 	return ""
 }
 
-// ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,
-// and the layout and unused= of the mapping. With an error, the sample is nil unless the file starts like a table.
-func ReadSample(path string, o Options) (*Sample, error) {
-	src, err := open(path, &o)
-	if err != nil {
-		return nil, err
-	}
+// sampleOf reads a CSV table or JSON Lines. Of the options, it uses only the layout and unused= of the mapping. With an
+// error, the sample is nil unless the file starts like a table.
+func sampleOf(file *source, o Options) (*Sample, error) {
+	src := &tableSource{source: file}
 	var unused []column
-	if m, _ := o.Mapping(); m != nil { // it may be incomplete
+	if m, _ := MappingOf(o); m != nil { // it may be incomplete
 		src.layout = m.layout
 		unused = m.unused
 	}
@@ -80,8 +77,8 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		isTable = isTable || namesOperation || strings.ContainsAny(phrase.FirstLine(src.text), ",\t;|")
 		return nil
 	}
-	s := &sampler{Sample: &Sample{}, path: path, fields: map[string]int{}, texts: map[string][]map[history.Value]bool{}}
-	err = src.rows(isHeader, s.add)
+	s := &sampler{Sample: &Sample{}, path: src.path, fields: map[string]int{}, texts: map[string][]map[history.Value]bool{}}
+	err := src.rows(isHeader, s.add)
 	if err == errNoHeader {
 		t := src.firstRow(func(cells int) bool { return cells >= minColumns })
 		if t != nil && src.csvRows(t, func(*tableRow) error { return nil }) == nil { // all rows have equally many cells

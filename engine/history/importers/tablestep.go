@@ -15,24 +15,8 @@ import (
 // its one updating step.
 var accumulatingSteps = map[string]string{"txn-counter": "add", "txn-set": "add", "list-append": "append"}
 
-// rowStep is one step of a transaction, which is written as [verb, key, value].
-type rowStep struct {
-	verb   string
-	key    history.Value // for a scan, its range
-	input  history.Value // the step's value in the transaction's input
-	output history.Value // the step's value in the transaction's output
-}
-
-func readStep(key, found history.Value) rowStep {
-	return rowStep{verb: "r", key: key, input: history.Null, output: found}
-}
-
 // missingRowStep is the read of a statement that counted no row. An empty result may also be a row that holds NULL.
 func missingRowStep(key history.Value) rowStep { return writeStep("read-missing", key, history.Null) }
-
-func writeStep(verb string, key, value history.Value) rowStep {
-	return rowStep{verb: verb, key: key, input: value, output: value}
-}
 
 // loggedStatement is a row that reads or writes.
 type loggedStatement struct {

@@ -27,7 +27,7 @@ func (r *tableReader) joinStreamRows() error {
 		return err
 	}
 	h := r.x.h
-	joined := &intervals{src: r.src, h: history.NewRaw(len(r.txns.attempts))}
+	joined := &intervals{src: r.src.source, h: history.NewRaw(len(r.txns.attempts))}
 	for _, a := range r.txns.attempts {
 		if a.autocommitted {
 			r.addAttempt(joined, a, h.Op(a.rows[0]))

@@ -51,10 +51,6 @@ func isNoTime(text string) bool {
 		history.WordOfText(text) == history.WordNull
 }
 
-// endless is from where on a number means that an operation never returned:
-// logs write the greatest integer, or what it leaves after a start.
-const endless = 1 << 62
-
 // time reads the time of a row; ok is false where it has none.
 func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err error) {
 	c, err := r.timeCell(row, name)

@@ -23,7 +23,7 @@ func (r *tableReader) joinStatements() error {
 		return err
 	}
 	r.echoes = writesEcho(r.x.h)
-	joined := &intervals{src: r.src, h: history.NewRaw(len(r.txns.attempts))}
+	joined := &intervals{src: r.src.source, h: history.NewRaw(len(r.txns.attempts))}
 	for i, a := range r.txns.attempts {
 		txn := r.transaction(a)
 		steps, err := r.stepsOf(a.rows, txn.Outcome)
@@ -150,18 +150,6 @@ func (r *tableReader) checkOutcomeOfRow(i int, transaction history.Outcome) erro
 		h.F(i), h.Outcome(i), transaction)
 }
 
-// setSteps gives transaction i of h its input and its output.
-func setSteps(h *history.Raw, i int, steps []rowStep) {
-	in := []byte("[")
-	out := []byte("[")
-	for _, s := range steps {
-		in = appendStep(in, s.verb, s.key, s.input)
-		out = appendStep(out, s.verb, s.key, s.output)
-	}
-	h.SetIn(i, history.Literal(append(in, ']')))
-	h.SetOut(i, history.Literal(append(out, ']')))
-}
-
 // checkRowKeys refuses a scan that returns a key as a string which other statements have as a
 // number, as happens when the cells of a column of texts look like numbers.
 func (r *tableReader) checkRowKeys() error {
@@ -186,16 +174,6 @@ func (r *tableReader) checkRowKeys() error {
 		}
 	}
 	return nil
-}
-
-// appendStep appends [f, key, v] to b, which is a JSON array without its closing bracket.
-func appendStep(b []byte, f string, key, v history.Value) []byte {
-	if len(b) > 1 {
-		b = append(b, ',')
-	}
-	b = history.String(f).AppendText(append(b, '['))
-	b = key.AppendText(append(b, ','))
-	return append(v.AppendText(append(b, ',')), ']')
 }
 
 // isSteps reports whether a cell holds a whole transaction, as a list of steps.

@@ -57,7 +57,7 @@ func (r *tableReader) orderByTimestamps() {
 		r.warnIfRowsDisagree()
 	}
 	old := r.x
-	r.x = &intervals{src: r.src, h: history.NewRaw(len(order))}
+	r.x = &intervals{src: r.src.source, h: history.NewRaw(len(order))}
 	for _, i := range order {
 		op := old.h.Op(int(i))
 		r.x.add(old.names[op.Process], op, old.h.Origins[i].Line)

@@ -9,8 +9,8 @@ import (
 	"pinyon/engine/history"
 )
 
-// checkUnused returns an error if no row has one of the columns. isHeader recognizes the header, as for source.rows.
-func (s *source) checkUnused(unused []column, isHeader func(names []string) error) error {
+// checkUnused returns an error if no row has one of the columns. isHeader recognizes the header, as for tableSource.rows.
+func (s *tableSource) checkUnused(unused []column, isHeader func(names []string) error) error {
 	if len(unused) == 0 {
 		return nil
 	}

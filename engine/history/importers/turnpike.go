@@ -20,10 +20,10 @@ const (
 
 func readTurnpike(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	mapping, model, names := turnpikeKV, "kv", []string{"get", "put", "delete"}
-	if !src.hasColumns("call_ns", "key") {
+	if !hasColumns(src, "call_ns", "key") {
 		mapping, model, names = turnpikeQueue, "queue", []string{"enq", "deq"}
 	}
-	h, err := readMapped(src, mapping, o, rep)
+	h, err := readMapped(&tableSource{source: src}, mapping, o, rep)
 	if err == nil && h.Len() > 0 && hasOnly(h, names...) { // otherwise only the user knows the model
 		h.Header.Model = model
 	}
@@ -46,7 +46,7 @@ func readTurnpike(src *source, o *Options, rep *Report) (*history.Raw, error) {
 // VTuple nothing. Where reads return the list of all that was written, each key
 // is a log.
 type turnpikeEvents struct {
-	src      *source
+	src      *tableSource
 	payloads []string // the names of their columns
 	events   eventList
 	open     map[history.Value]turnpikeCall // by UniqueID, or by client where there is none
@@ -59,11 +59,14 @@ type turnpikeEvents struct {
 type turnpikeCall struct{ process, key history.Value }
 
 func readTurnpikeEvents(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &turnpikeEvents{src: src, open: map[history.Value]turnpikeCall{}, busy: map[history.Value]bool{}, clientInterface: true}
-	if err := src.rows(r.checkNames, r.row); err != nil {
+	r := &turnpikeEvents{
+		src: &tableSource{source: src}, clientInterface: true,
+		open: map[history.Value]turnpikeCall{}, busy: map[history.Value]bool{},
+	}
+	if err := r.src.rows(r.checkNames, r.row); err != nil {
 		return nil, err
 	}
-	rep.warnOfTitles(src)
+	r.src.warnOfTitles(rep)
 	model := ""
 	if r.clientInterface {
 		model = "kv"

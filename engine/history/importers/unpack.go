@@ -86,7 +86,7 @@ func unpack(file, kind string, size, room int64, o *Options, open func() (io.Rea
 			z, err = guardText(file, z)
 		}
 		if err == nil {
-			size, err = io.Copy(w, io.LimitReader(stoppable{o.Context, z}, most+1))
+			size, err = io.Copy(w, io.LimitReader(stoppable{ctx: o.Context, r: z}, most+1))
 		}
 		switch {
 		case err != nil && o.Context != nil && o.Context.Err() != nil, errors.As(err, new(*history.Error)):

@@ -98,13 +98,6 @@ func (v *violin) ambiguous() error {
 	return v.src.errorOn(s.bare, "this removal returned nothing, and none in the file names a value: write \"return empty\" if there was nothing, or what was removed")
 }
 
-// note keeps the first line of a spelling.
-func note(first *int32, line int32) {
-	if *first == 0 {
-		*first = line
-	}
-}
-
 // cutCall splits "push(7)", "push 7", "pop()" and "pop"; ok is false where only
 // one bracket stands.
 func cutCall(text string) (name, arg string, spaced, ok bool) {

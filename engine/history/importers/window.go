@@ -14,7 +14,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"unicode/utf8"
 
 	"pinyon/engine/history"
 )
@@ -33,39 +32,25 @@ type window struct {
 	margin int
 }
 
-// openWindow returns a source with the first window of a large, uncompressed file in the native format or in EDN.
-// For any other file, and on any error, it returns nil. The caller then reads the whole file, and reports the
-// error.
-func (p *place) openWindow(o *Options) *source {
+// newWindow returns a source with the first window of a large file. For any other file, and on any error, it returns nil.
+func newWindow(path string, o *Options) *source {
 	// Only tests set o.window.
 	size := cmp.Or(o.window, windowSize)
-	// Standard input and a reader that the caller supplies (Content) cannot be read at an offset. A table, which
-	// has a mapping (Map), is always read whole, and so is a file whose text is to be kept.
-	if p.path == "-" || o.Content != nil || o.Map != "" || o.Transcript != nil {
-		return nil
-	}
-	info, err := os.Stat(p.path)
+	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() < 4*int64(size) {
 		return nil
 	}
-	file, err := os.Open(p.path)
+	file, err := os.Open(path)
 	if err != nil {
 		return nil
 	}
-	src := newSource(p.path, "", o)
+	src := newSource(path, "", o)
 	src.window = &window{file: file, size: info.Size(), buf: make([]byte, size), margin: size / 16}
-	src.text, err = src.window.read()
-	// Offsets in the file are offsets in the text only if decoding changes nothing.
-	decoded, _ := decodeText(p.path, src.text)
-	if err == nil && !blank(decoded) && decoded == src.text && utf8.ValidString(decoded) {
-		// tell detects the format. The three besides native are written in EDN.
-		name, _, err := p.tell(src, o)
-		if err == nil && (name == "native" || name == "jepsen-edn" || name == "knossos" || name == "porcupine-kv") {
-			return src
-		}
+	if src.text, err = src.window.read(); err != nil {
+		src.close()
+		return nil
 	}
-	src.close()
-	return nil
+	return src
 }
 
 // read returns the whole lines that start at w.offset and fit the buffer.

@@ -49,7 +49,7 @@ type Input struct {
 // Load reads the history at path. It returns as soon as ctx is done, even if
 // reading is blocked on a pipe.
 func Load(ctx context.Context, path string, o *settings.Options) (*Input, error) {
-	if _, err := o.Parse.Mapping(); err != nil {
+	if _, err := importers.MappingOf(o.Parse); err != nil {
 		return nil, errs.Usagef("--map: %w", err)
 	}
 	var input *Input

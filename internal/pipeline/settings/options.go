@@ -143,7 +143,7 @@ func (o *Options) Validate() error {
 		return errs.Usagef("Options.Init and Options.InitUnknown cannot be used together")
 	}
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
-	m, err := o.Parse.Mapping()
+	m, err := importers.MappingOf(o.Parse)
 	if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a draft completes it
 		return errs.Usagef("--map: %v", err)
 	}

@@ -62,7 +62,7 @@ var ErrNoTable = errors.New("the file is no table")
 // New returns the draft for the files at paths, which share one mapping.
 func New(paths []string, given Given) (*Draft, error) {
 	d := &Draft{given: given, isJoined: len(paths) > 1}
-	stated, err := given.Mapping()
+	stated, err := importers.MappingOf(given.Options)
 	d.wasComplete = err == nil && stated.HasColumns()
 	d.settle(stated.Stated()...)
 	if err := d.read(paths); err != nil {
@@ -149,7 +149,7 @@ func (d *Draft) settle(parts ...string) {
 	d.parts = append(d.parts, parts...)
 	how := d.given.Options
 	how.Map = phrase.JoinNonEmpty(",", strings.Join(d.parts, ","), d.assumed)
-	if m, _ := how.Mapping(); m != nil { // it may be incomplete
+	if m, _ := importers.MappingOf(how); m != nil { // it may be incomplete
 		d.mapping = m
 	}
 }
@@ -193,7 +193,7 @@ func (d *Draft) Rows() int { return d.sample.Total }
 
 // AddsNothing reports whether the draft has no question, and no column or outcome that the user's mapping lacks.
 func (d *Draft) AddsNothing() bool {
-	stated, _ := d.given.Mapping()
+	stated, _ := importers.MappingOf(d.given.Options)
 	isSame := func(role string) bool { return d.mapping.Has(role) == stated.Has(role) }
 	return d.questions == nil && isSame("outcome") && slices.Equal(d.mapping.NamedColumns(""), stated.NamedColumns(""))
 }

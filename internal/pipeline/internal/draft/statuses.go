@@ -47,7 +47,7 @@ func (d *Draft) askAboutStatuses() {
 		isLeftOut := isMessage || f != "" && d.mapping.Operation(f) == ""
 		return (d.statusOf(r) != "" || isExpected) && !isLeftOut && d.mapping.Meaning(f, d.statusOf(r)) == ""
 	}
-	stated, _ := d.given.Mapping()
+	stated, _ := importers.MappingOf(d.given.Options)
 	filled := map[string][]string{}
 	asked := 0
 	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasStatus), d.statusOf) {
@@ -142,7 +142,7 @@ func (d *Draft) askAboutFillers() {
 // findOtherStatuses adds to the outcome the columns that show a problem in a row which would count as a success. That
 // is an error, or a write's result other than the usual acknowledgment. An outcome that the user has named stays.
 func (d *Draft) findOtherStatuses() {
-	if stated, _ := d.given.Mapping(); stated.Has("outcome") || d.mapping.Has("type") {
+	if stated, _ := importers.MappingOf(d.given.Options); stated.Has("outcome") || d.mapping.Has("type") {
 		return
 	}
 	status, message := d.mapping.Columns("outcome", ""), d.mapping.Columns("error", "")

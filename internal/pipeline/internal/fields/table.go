@@ -15,7 +15,7 @@ import (
 // OfTable returns the columns and nested fields that the mapping of how does not name. h has been read with those
 // options. statements is nil unless its operations are made of several rows each.
 func OfTable(h *history.Raw, how importers.Options, statements *importers.Transcript) ([]*Field, error) {
-	mapping, err := how.Mapping()
+	mapping, err := importers.MappingOf(how)
 	if err != nil {
 		return nil, err
 	}

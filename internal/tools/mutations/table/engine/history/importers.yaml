@@ -564,7 +564,7 @@
 
 - rule: Text above a header gets a warning.
   file: table.go
-  old: 'r.rep.warnOfTitles(r.src)'
+  old: 'r.src.warnOfTitles(r.rep)'
   new: ''
   test: TestLinesAboveAHeader
 
