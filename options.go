@@ -41,7 +41,7 @@ type Options struct {
 	// How to parse a file.
 
 	Format string    // see importers.Formats; default: detected
-	Map    string    // the columns of a table, see importers.Mapping
+	Map    string    // the columns of a table, see Mapping in package importers/table
 	Keyed  string    // whether values are [key value]: "auto", "yes", "no", or "field" or "field:NAME" for a field of Jepsen's events
 	Order  string    // what orders events: "file" or "time"
 	Strict bool      // reject a process that continues after a pending operation

@@ -9,6 +9,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 )
 
 // topics are pages of help that belong to no subcommand.
@@ -70,7 +71,7 @@ func formatsText() string {
 	b.WriteString("\nThe columns are the flags --order, --ties, --nil-read, --fail-cas and --init, which\n" +
 		"pinyon check --help explains. With the order \"file\", the order of the lines counts\n" +
 		"and timestamps do not, because recorded times may run backwards.\n")
-	b.WriteString("\n" + importers.MappingText + "\n")
+	b.WriteString("\n" + table.MappingText + "\n")
 	b.WriteString("\nSee docs/reference/file-formats.md for the native format, and\n" +
 		"docs/reference/log-formats.md for the others.")
 	return b.String()

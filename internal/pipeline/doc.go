@@ -29,7 +29,7 @@
 //
 // Each reading rule comes from an option, else from the header, else from the format's default. Where a fixed rule is
 // possible, nothing is guessed: SQL statements and their results have one grammar
-// (engine/history/importers/tablegrammar.go). What an answer such as 412 or false means is in one table
+// (engine/history/importers/table/grammar.go). What an answer such as 412 or false means is in one table
 // (history.WordOf). What the name of an operation means is the model's to say, and in one table where no model is known
 // yet (internal/opname).
 //

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/draft"
@@ -23,10 +24,10 @@ const convertAdvice = "Any log can be converted with jq or a short script: see d
 // withDraft returns the error for the file at path, which could not be read because of cause. If the file is a table
 // that the user has not fully described, the error has the draft of a mapping. Otherwise it is cause.
 func withDraft(ctx context.Context, path string, o Options, cause error) error {
-	mapping, mappingErr := importers.MappingOf(o.Parse)
+	mapping, mappingErr := table.MappingOf(o.Parse)
 	malformed, isMalformed := errors.AsType[*history.Error](cause)
 	switch {
-	case errors.Is(mappingErr, importers.ErrIncomplete):
+	case errors.Is(mappingErr, table.ErrIncomplete):
 		return completeMapping(ctx, path, o, cause)
 	case !isMalformed, mappingErr != nil, cmp.Or(o.Parse.Format, "table") != "table":
 		return cause
@@ -66,7 +67,7 @@ func withRestOfMapping(ctx context.Context, path string, o Options, cause error)
 	if cause == nil || o.Parse.Map == "" {
 		return cause
 	}
-	if mapping, _ := importers.MappingOf(o.Parse); mapping == nil || !mapping.HasColumns() {
+	if mapping, _ := table.MappingOf(o.Parse); mapping == nil || !mapping.HasColumns() {
 		return cause
 	}
 	return completeMapping(ctx, path, o, cause)
@@ -75,8 +76,8 @@ func withRestOfMapping(ctx context.Context, path string, o Options, cause error)
 // completeMapping adds a draft to an error that a partial mapping has caused.
 func completeMapping(ctx context.Context, path string, o Options, cause error) error {
 	d, err := newDraft(ctx, path, o)
-	_, mappingErr := importers.MappingOf(o.Parse)
-	isIncomplete := errors.Is(mappingErr, importers.ErrIncomplete)
+	_, mappingErr := table.MappingOf(o.Parse)
+	isIncomplete := errors.Is(mappingErr, table.ErrIncomplete)
 	switch {
 	case errors.Is(err, draft.ErrNoTable), err != nil && !isIncomplete:
 		return cause
@@ -96,7 +97,7 @@ func newDraft(ctx context.Context, path string, o Options) (*draft.Draft, error)
 		return nil, draft.ErrNoTable
 	}
 	given := draft.Given{Hints: definitions.HintsOf(o.Definitions.Oracles)}
-	mapping, err := importers.MappingOf(o.Parse)
+	mapping, err := table.MappingOf(o.Parse)
 	given.HasAllColumns = err == nil && mapping.HasOperation() && mapping.HasValues()
 	given.Options = importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map, Order: o.Parse.Order}
 	if o.Definitions.HasModel() {
@@ -116,7 +117,7 @@ func sayDraft(ctx context.Context, path string, o Options, d *draft.Draft) strin
 	trial.Allow = remark.AllWarnings()
 	described := newDryRun(path, trial)
 	var refusal error
-	if mapping, err := importers.MappingOf(trial.Parse); err == nil && mapping.HasColumns() && d.Rows() <= maxRowsToTry {
+	if mapping, err := table.MappingOf(trial.Parse); err == nil && mapping.HasColumns() && d.Rows() <= maxRowsToTry {
 		refusal = describe(ctx, described, path, &trial)
 	} else if d.Map() == trial.Parse.Map { // no answer will complete the mapping
 		refusal = err

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -72,7 +74,7 @@ func TestBatchesEqualTheWholeFile(t *testing.T) {
 		}
 		want, wantRep, wantErr := Load(path, Options{})
 		batch, window := 1+r.Int32N(20), 150+r.IntN(400)
-		got, rep, err := Load(path, InPieces(Options{}, batch, window))
+		got, rep, err := Load(path, ingest.InPieces(Options{}, batch, window))
 		if !reflect.DeepEqual(err, wantErr) || !reflect.DeepEqual(rep, wantRep) || !reflect.DeepEqual(got, want) {
 			t.Fatalf("batch %d, window %d: %v, want %v\n%s", batch, window, err, wantErr, text)
 		}
@@ -83,21 +85,21 @@ func TestBatchesEqualTheWholeFile(t *testing.T) {
 func TestOrdinaryFilesAreReadOnce(t *testing.T) {
 	r, p := rand.New(rand.NewPCG(7, 8)), place{path: filepath.Join(t.TempDir(), "history")}
 	for range 50 {
-		text, o := randomEDN(r, 0), new(InPieces(Options{}, 5, 200))
+		text, o := randomEDN(r, 0), new(ingest.InPieces(Options{}, 5, 200))
 		if err := os.WriteFile(p.path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		src := p.openWindow(o, &Mapping{})
-		if _, err := readEDN(src, o, &Report{Order: history.ByLine, Dropped: map[string]int{}}); err != nil || !HasWindow(src) {
+		src := p.openWindow(o, &table.Mapping{})
+		if _, err := readEDN(src, o, &Report{Order: history.ByLine, Dropped: map[string]int{}}); err != nil || !ingest.HasWindow(src) {
 			t.Fatalf("read twice, or %v:\n%s", err, text)
 		}
-		src.close()
+		src.Close()
 	}
 }
 
 func TestBystanderInvokesInALaterBatch(t *testing.T) {
 	text := lines("{:type :info :process 1 :f :write :value 1}", "{:type :invoke :process 1 :f :read}")
-	if _, _, err := load(text, InPieces(Options{}, 1, 0)); err == nil {
+	if _, _, err := load(text, ingest.InPieces(Options{}, 1, 0)); err == nil {
 		t.Error("a completion without an invocation became a note")
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 )
@@ -30,8 +32,8 @@ import (
 //	    note too, as are states later on and the actions of the nemesis.
 type chaosReader struct {
 	noResult int32 // the first line with a response whose result was not found; 0: none
-	src      *source
-	events   eventList
+	src      *ingest.Source
+	events   ingest.EventList
 	start    time.Time
 	dumped   history.Value                 // the state before all operations
 	cases    map[chaosCase]bool            // what the calls are of
@@ -57,17 +59,17 @@ type chaosAsked struct {
 	key history.Value
 }
 
-func readChaos(src *source, o *Options, rep *Report) (*history.Raw, error) {
+func readChaos(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
 	r := &chaosReader{src: src, cases: map[chaosCase]bool{}, calls: map[history.Value]*chaosAsked{}}
-	if err := src.objects(r.line); err != nil {
+	if err := src.Objects(r.line); err != nil {
 		return nil, err
 	}
-	h, err := build(src, &r.events, o, rep)
+	h, err := ingest.Build(src, &r.events, o, rep)
 	if err == nil {
 		r.header(h)
 	}
 	if r.noResult > 0 {
-		rep.warnMayHide("the response on line %d lacks its result, or has it in an unknown form, so it is not checked",
+		rep.WarnMayHide("the response on line %d lacks its result, or has it in an unknown form, so it is not checked",
 			r.noResult)
 	}
 	return h, err
@@ -99,56 +101,58 @@ func (r *chaosReader) header(h *history.Raw) {
 			h.Header.Initial = history.Int(0) // where its model starts
 		}
 		if of == chaosCasRegister {
-			h.Header.Initial = chaosHeld(orNull(dumped))
+			h.Header.Initial = chaosHeld(ingest.OrNull(dumped))
 		}
 	}
 }
 
-func (r *chaosReader) line(es []entry, at int) error {
-	ev := event{kind: evInfo, line: r.src.line(at)}
+func (r *chaosReader) line(es []ingest.Entry, at int) error {
+	ev := ingest.Event{Kind: ingest.EvInfo, Line: r.src.Line(at)}
 	action, data := "", history.Absent
 	for _, e := range es {
-		switch e.key {
+		switch e.Key {
 		case "action":
-			if action, _ = e.value.Str(); action == "call" { // as chaos itself writes it
+			if action, _ = e.Value.Str(); action == "call" { // as chaos itself writes it
 				action = "invoke"
 			}
 		case "proc":
-			ev.process = e.value
+			ev.Process = e.Value
 		case "time":
 			if err := r.time(&ev, e); err != nil {
 				return err
 			}
 		case "data":
-			data = e.val()
+			data = e.Val()
 		}
 	}
 	switch {
-	case action == "" && r.events.n == 0:
-		data, _ = history.Object(algo.Map(es, func(e entry) history.Member { return stringMember(e.key, e.val()) })...)
+	case action == "" && r.events.N == 0:
+		data, _ = history.Object(algo.Map(es, func(e ingest.Entry) history.Member {
+			return ingest.StringMember(e.Key, e.Val())
+		})...)
 		r.state(&ev, "state", data)
 	case action == "":
-		return r.src.errorAt(at, `an event without "action"`)
+		return r.src.ErrorAt(at, `an event without "action"`)
 	case action != "invoke" && action != "return":
 		r.state(&ev, action, data)
-	case ev.process.Kind() != history.KindInt && ev.process.Kind() != history.KindString:
-		return r.src.errorAt(at, `the event needs "proc", a number or a name`)
+	case ev.Process.Kind() != history.KindInt && ev.Process.Kind() != history.KindString:
+		return r.src.ErrorAt(at, `the event needs "proc", a number or a name`)
 	case action == "invoke":
 		r.call(&ev, data)
 	default:
 		r.answer(&ev, data)
 	}
-	r.events.add(ev)
+	r.events.Add(ev)
 	return nil
 }
 
-func (r *chaosReader) time(ev *event, e entry) error {
-	s, _ := e.val().Str()
+func (r *chaosReader) time(ev *ingest.Event, e ingest.Entry) error {
+	s, _ := e.Val().Str()
 	t, err := time.Parse(time.RFC3339Nano, s)
 	if err != nil {
-		ns, _, problem := parseDate(s)
+		ns, _, problem := table.ParseDate(s)
 		if problem != "" {
-			return r.src.errorAt(e.at, "%q must be a time such as 2020-05-13T10:57:38.07Z, got %s", e.key, orNone(e.src))
+			return r.src.ErrorAt(e.At, "%q must be a time such as 2020-05-13T10:57:38.07Z, got %s", e.Key, ingest.OrNone(e.Src))
 		}
 		t = time.Unix(0, ns)
 	}
@@ -157,15 +161,15 @@ func (r *chaosReader) time(ev *event, e entry) error {
 	}
 	ns := int64(t.Sub(r.start)) // saturates, so it may leave the range
 	if ns > history.MaxTime || ns < -history.MaxTime {
-		return r.src.errorAt(e.at, "%q is decades away from the first time", e.key)
+		return r.src.ErrorAt(e.At, "%q is decades away from the first time", e.Key)
 	}
-	ev.time, ev.hasTime = ns, true
+	ev.Time, ev.HasTime = ns, true
 	return nil
 }
 
 // state makes a note of what is no operation.
-func (r *chaosReader) state(ev *event, action string, data history.Value) {
-	ev.process, ev.f, ev.value = history.Keyword(action), action, data.Literal()
+func (r *chaosReader) state(ev *ingest.Event, action string, data history.Value) {
+	ev.Process, ev.F, ev.Value = history.Keyword(action), action, data.Literal()
 	if len(r.cases) == 0 && action == "dump" {
 		r.dumped = data
 	}
@@ -227,14 +231,14 @@ func chaosHeld(v history.Value) history.Value {
 }
 
 // call reads a request.
-func (r *chaosReader) call(ev *event, data history.Value) {
+func (r *chaosReader) call(ev *ingest.Event, data history.Value) {
 	asked := &chaosAsked{}
 	asked.of, asked.f = chaosCaseOf(data)
 	r.cases[asked.of] = true
-	ev.kind, ev.f, ev.value = evInvoke, asked.f, data.Literal()
-	own := ev.exact()
+	ev.Kind, ev.F, ev.Value = ingest.EvInvoke, asked.f, data.Literal()
+	own := ev.Exact()
 	arg := func(names ...string) history.Value {
-		v := orNull(anyCase(data, names...))
+		v := ingest.OrNull(anyCase(data, names...))
 		if asked.of == chaosCasRegister {
 			v = chaosHeld(v)
 		}
@@ -242,57 +246,58 @@ func (r *chaosReader) call(ev *event, data history.Value) {
 	}
 	if asked.of == chaosKV {
 		asked.key = anyCase(data, "key")
-		own.key = asked.key
+		own.Key = asked.key
 	}
 	switch asked.f {
 	case "read", "get", "delete":
-		own.noIn = true
+		own.NoIn = true
 	case "write", "put":
-		own.in = arg("arg1", "value", "val")
+		own.In = arg("arg1", "value", "val")
 	case "cas":
-		own.in = history.Array(arg("from", "arg1"), arg("to", "arg2", "value"))
+		own.In = history.Array(arg("from", "arg1"), arg("to", "arg2", "value"))
 	case "transfer":
-		own.in = object("from", arg("from"), "to", arg("to"), "amount", arg("amount"))
+		own.In = ingest.Object("from", arg("from"), "to", arg("to"), "amount", arg("amount"))
 	default:
-		own.in, own.noIn = data, data == history.Absent
+		own.In, own.NoIn = data, data == history.Absent
 	}
-	r.calls[ev.process] = asked
+	r.calls[ev.Process] = asked
 }
 
 // answer reads a response.
-func (r *chaosReader) answer(ev *event, data history.Value) {
-	asked := cmp.Or(r.calls[ev.process], &chaosAsked{}) // without a call, build reports the error
-	ev.kind, ev.f, ev.value = evOK, asked.f, data.Literal()
+func (r *chaosReader) answer(ev *ingest.Event, data history.Value) {
+	asked := cmp.Or(r.calls[ev.Process], &chaosAsked{}) // without a call, ingest.Build reports the error
+	ev.Kind, ev.F, ev.Value = ingest.EvOK, asked.f, data.Literal()
 	for _, name := range [...]string{"err", "error"} {
 		if e := anyCase(data, name); e != history.Absent && e != history.Null && e != history.String("") {
-			ev.kind = evInfo
-			ev.say().err = e.Label()
+			ev.Kind = ingest.EvInfo
+			ev.Say().Err = e.Label()
 		}
 	}
 	if anyCase(data, "unknown") == history.True {
-		ev.kind = evInfo
+		ev.Kind = ingest.EvInfo
 	}
-	own := ev.exact()
-	own.key = asked.key
+	own := ev.Exact()
+	own.Key = asked.key
 	switch {
 	case asked.of == chaosOther:
-		own.out = data
+		own.Out = data
 	case asked.of == chaosBank && asked.f == "read":
-		own.out = chaosBalances(anyCase(data, "balances"))
+		own.Out = chaosBalances(anyCase(data, "balances"))
 	case asked.f == "get":
-		if own.out = anyCase(data, "val"); own.out == history.Int(0) {
-			own.out = history.Null
+		if own.Out = anyCase(data, "val"); own.Out == history.Int(0) {
+			own.Out = history.Null
 		}
 	case asked.f == "read":
-		if own.out = orNull(anyCase(data, "value")); anyCase(data, "exists") == history.False || asked.of == chaosCasRegister && own.out == history.Int(-1) {
-			own.out = history.Null
+		if own.Out = ingest.OrNull(anyCase(data, "value")); anyCase(data, "exists") == history.False || asked.of == chaosCasRegister && own.Out == history.Int(-1) {
+			own.Out = history.Null
 		}
 	case asked.f == "cas" || asked.f == "transfer":
-		own.out = anyCase(data, "ok")
+		own.Out = anyCase(data, "ok")
 	}
-	own.noOut = own.out == history.Absent
-	if own.noOut && ev.kind == evOK && (opname.KindOf(asked.f).Finds() || asked.f == "cas" || asked.f == "transfer") {
-		note(&r.noResult, ev.line)
+	own.NoOut = own.Out == history.Absent
+	if own.NoOut && ev.Kind == ingest.EvOK && (opname.KindOf(asked.f).Finds() || asked.f == "cas" ||
+		asked.f == "transfer") {
+		ingest.NoteLine(&r.noResult, ev.Line)
 	}
 }
 
@@ -304,7 +309,7 @@ func chaosBalances(v history.Value) history.Value {
 	}
 	members := make([]history.Member, len(list))
 	for i, balance := range list {
-		members[i] = stringMember(strconv.Itoa(i), balance)
+		members[i] = ingest.StringMember(strconv.Itoa(i), balance)
 	}
 	accounts, _ := history.Object(members...) // the names differ
 	return accounts
@@ -318,7 +323,7 @@ func chaosPairs(v history.Value) history.Value {
 		return history.Absent
 	}
 	held, _ := history.Object(algo.Map(list, func(pair history.Value) history.Member {
-		return stringMember(anyCase(pair, "k").Text(), anyCase(pair, "v"))
+		return ingest.StringMember(anyCase(pair, "k").Text(), anyCase(pair, "v"))
 	})...)
 	return held
 }

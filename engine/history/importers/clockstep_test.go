@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 const (
@@ -59,7 +60,7 @@ func TestClockStepsInventNoOrder(t *testing.T) {
 				for b := range h.Len() {
 					session := h.Process(a) == h.Process(b) && h.Return(a) <= h.Invoke(b) && (a < b || h.Invoke(a) < h.Return(b))
 					if (session || h.Return(a) < h.Invoke(b)-stepError) && truth[a][1] > truth[b][0] {
-						t.Fatalf("op %d does not precede op %d\n%s%s", a, b, text, show(h))
+						t.Fatalf("op %d does not precede op %d\n%s%s", a, b, text, compare.Show(h))
 					}
 				}
 			}
@@ -81,7 +82,7 @@ func TestClockStepsKeepSessions(t *testing.T) {
 		h, err := stepped(c.rows, stepRows)
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = show(h)
+			got = compare.Show(h)
 		}
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s\ngot  %s\nwant %s", c.rows, got, c.want)

@@ -25,6 +25,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
@@ -44,38 +45,38 @@ func isDbcop(text string) bool {
 }
 
 // dbcopStep returns a read or a write.
-func dbcopStep(isWrite bool, key, version history.Value) rowStep {
+func dbcopStep(isWrite bool, key, version history.Value) ingest.RowStep {
 	if isWrite {
-		return writeStep("w", key, version)
+		return ingest.WriteStep("w", key, version)
 	}
-	return readStep(key, version)
+	return ingest.ReadStep(key, version)
 }
 
 type dbcopTransaction struct {
 	session   int
 	line      int32
 	committed bool
-	steps     []rowStep
+	steps     []ingest.RowStep
 }
 
 // dbcopReader parses the file.
 type dbcopReader struct {
-	*jsonRows
+	*ingest.JSONRows
 	transactions []dbcopTransaction
 }
 
 // readDbcop is the reader of the format dbcop. Each session becomes a process, and each transaction an operation.
-func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &dbcopReader{jsonRows: src.jsonFrom(0)}
-	r.isLazy = true
+func readDbcop(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	r := &dbcopReader{JSONRows: src.JSONFrom(0)}
+	r.IsLazy = true
 	read := r.readJSON
-	if dbcopTextStart().MatchString(phrase.FirstLine(afterComments(src.text))) {
+	if dbcopTextStart().MatchString(phrase.FirstLine(ingest.AfterComments(src.Text))) {
 		read = r.readText
 	}
 	if err := read(); err != nil {
 		return nil, err
 	}
-	h, err := r.operations().finish(o, rep)
+	h, err := r.operations().Finish(o, rep)
 	if err != nil {
 		return nil, err
 	}
@@ -85,23 +86,23 @@ func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
 }
 
 func (r *dbcopReader) readJSON() error {
-	if r.nextIs('{') {
-		if _, err := r.enter([]string{"data"}); err != nil {
+	if r.NextIs('{') {
+		if _, err := r.Enter([]string{"data"}); err != nil {
 			return err
 		}
 	}
 	session := 0
-	err := r.list("sessions", func() error {
+	err := r.List("sessions", func() error {
 		session++
-		return r.list("transactions", func() error { return r.transaction(session - 1) })
+		return r.List("transactions", func() error { return r.transaction(session - 1) })
 	})
-	return cmp.Or(err, r.expectEnd())
+	return cmp.Or(err, r.ExpectEnd())
 }
 
 // readText reads the text form.
 func (r *dbcopReader) readText() error {
 	session := 0
-	return r.src.lines(func(text string, line int32, _ int) error {
+	return r.Src.Lines(func(text string, line int32, _ int) error {
 		text, _, _ = strings.Cut(text, "//")
 		text = strings.TrimSpace(text)
 		if isRule(text, "-") {
@@ -111,15 +112,15 @@ func (r *dbcopReader) readText() error {
 		for text != "" {
 			events, rest, closed := strings.Cut(text, "]")
 			if !closed || events == "" || events[0] != '[' {
-				return r.src.errorOn(line, "invalid transaction %q; expected a form such as [x==1 x:=2], or --- "+
-					"between sessions", orNone(text))
+				return r.Src.ErrorOn(line, "invalid transaction %q; expected a form such as [x==1 x:=2], or --- "+
+					"between sessions", ingest.OrNone(text))
 			}
 			rest, aborted := strings.CutPrefix(rest, "!")
 			txn := dbcopTransaction{session: session, line: line, committed: !aborted}
 			for event := range strings.FieldsSeq(events[1:]) {
 				step, ok := dbcopStepOfText(event)
 				if !ok {
-					return r.src.errorOn(line, "invalid event %q; expected x:=1, x==1 or x==?", orNone(event))
+					return r.Src.ErrorOn(line, "invalid event %q; expected x:=1, x==1 or x==?", ingest.OrNone(event))
 				}
 				txn.steps = append(txn.steps, step)
 			}
@@ -134,14 +135,14 @@ func (r *dbcopReader) readText() error {
 func isRule(line, character string) bool { return line != "" && strings.Trim(line, character) == "" }
 
 // dbcopStepOfText parses an event of the text form.
-func dbcopStepOfText(event string) (step rowStep, ok bool) {
+func dbcopStepOfText(event string) (step ingest.RowStep, ok bool) {
 	variable, version, isWrite := strings.Cut(event, ":=")
 	if !isWrite {
 		variable, version, _ = strings.Cut(event, "==")
 	}
 	key := history.String(strings.ToValidUTF8(variable, "?"))
 	if version == "?" && !isWrite {
-		return readStep(key, history.Null), variable != ""
+		return ingest.ReadStep(key, history.Null), variable != ""
 	}
 	value, _, ok := plumeField(version+" ", ' ')
 	return dbcopStep(isWrite, key, value), ok && variable != ""
@@ -149,28 +150,28 @@ func dbcopStepOfText(event string) (step rowStep, ok bool) {
 
 // transaction reads one transaction of the given session. Events that are marked as unsuccessful are dropped.
 func (r *dbcopReader) transaction(session int) error {
-	start := r.at()
-	fields, err := r.object()
+	start := r.At()
+	fields, err := r.Object()
 	if err == nil {
-		err = r.src.interrupted(int32(len(r.transactions)))
+		err = r.Src.Interrupted(int32(len(r.transactions)))
 	}
 	if err != nil {
 		return err
 	}
-	txn := dbcopTransaction{session: session, line: r.src.line(start)}
+	txn := dbcopTransaction{session: session, line: r.Src.Line(start)}
 	var events history.Cursor
 	var hasEvents, hasOutcome bool
 	for _, field := range fields {
-		switch field.key {
+		switch field.Key {
 		case "events":
-			events = field.literal.Cursor()
+			events = field.Literal.Cursor()
 			hasEvents = events.Enter()
 		case "committed", "success":
-			txn.committed, hasOutcome = field.value.Bool()
+			txn.committed, hasOutcome = field.Value.Bool()
 		}
 	}
 	if !hasEvents || !hasOutcome {
-		return r.src.errorAt(start, `a transaction of dbcop needs a list "events", and true or false for "committed"`)
+		return r.Src.ErrorAt(start, `a transaction of dbcop needs a list "events", and true or false for "committed"`)
 	}
 	for events.More() {
 		event := events.Literal()
@@ -179,8 +180,8 @@ func (r *dbcopReader) transaction(session int) error {
 		succeeded, isFlag := history.FlagOf(success)
 		succeeded = succeeded || success == history.Null // null says as little as a missing field
 		if !ok || !isFlag {
-			return r.src.errorAt(start, `invalid event %s; expected {"Read": {"variable": 1, "version": 2}}, `+
-				`or the same with "Write"`, orNone(string(event)))
+			return r.Src.ErrorAt(start, `invalid event %s; expected {"Read": {"variable": 1, "version": 2}}, `+
+				`or the same with "Write"`, ingest.OrNone(string(event)))
 		}
 		if succeeded {
 			txn.steps = append(txn.steps, step)
@@ -191,14 +192,14 @@ func (r *dbcopReader) transaction(session int) error {
 }
 
 // dbcopStepOf parses an event in the new form, which has one member, or in the old form.
-func dbcopStepOf(event history.Literal) (step rowStep, ok bool) {
+func dbcopStepOf(event history.Literal) (step ingest.RowStep, ok bool) {
 	var name, access history.Literal
 	count := 0
 	for name, access = range event.Members() {
 		count++
 	}
 	if count == 1 {
-		verb := fName(name.Value())
+		verb := ingest.FName(name.Value())
 		step = dbcopStep(verb == "Write", access.Get("variable").Value(), access.Get("version").Value())
 		ok = verb == "Write" || verb == "Read"
 	} else {
@@ -206,34 +207,34 @@ func dbcopStepOf(event history.Literal) (step rowStep, ok bool) {
 		isWrite, ok = event.Get("write").Value().Bool()
 		step = dbcopStep(isWrite, event.Get("variable").Value(), event.Get("value").Value())
 	}
-	return step, ok && step.key != history.Absent && step.output != history.Absent
+	return step, ok && step.Key != history.Absent && step.Output != history.Absent
 }
 
 // operations returns the transactions as operations of the model rw-register, whose input and output are lists of
-// read and write steps (rowStep). setSteps writes those lists.
-func (r *dbcopReader) operations() *intervals {
+// read and write steps (ingest.RowStep). ingest.SetSteps writes those lists.
+func (r *dbcopReader) operations() *ingest.Intervals {
 	zero := history.Int(0)
 	zeroIsWritten := map[history.Value]bool{}
 	for _, txn := range r.transactions {
 		for _, step := range txn.steps {
-			if step.verb == "w" && step.output == zero {
-				zeroIsWritten[step.key] = true
+			if step.Verb == "w" && step.Output == zero {
+				zeroIsWritten[step.Key] = true
 			}
 		}
 	}
-	x := &intervals{src: r.src, h: history.NewRaw(len(r.transactions))}
+	x := &ingest.Intervals{Src: r.Src, H: history.NewRaw(len(r.transactions))}
 	for i, txn := range r.transactions {
 		for k, step := range txn.steps {
-			if step.output == zero && !zeroIsWritten[step.key] { // so it is a read
-				txn.steps[k].output = history.Null
+			if step.Output == zero && !zeroIsWritten[step.Key] { // so it is a read
+				txn.steps[k].Output = history.Null
 			}
 		}
-		op := rawOp{F: "txn"}
+		op := ingest.RawOp{F: "txn"}
 		if !txn.committed {
 			op.Outcome = history.Fail
 		}
-		x.add(history.Int(int64(txn.session)), op, txn.line)
-		setSteps(x.h, i, txn.steps)
+		x.Add(history.Int(int64(txn.session)), op, txn.line)
+		ingest.SetSteps(x.H, i, txn.steps)
 	}
 	return x
 }

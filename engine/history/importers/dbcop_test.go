@@ -3,6 +3,8 @@ package importers
 import (
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/compare"
 )
 
 func TestDbcop(t *testing.T) {
@@ -15,7 +17,7 @@ func TestDbcop(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := show(h)
+		got := compare.Show(h)
 		if rep.Format != "dbcop" || rep.Timed || h.Len() != 2 ||
 			!strings.Contains(got, `= [["r",4,null],["w",4,1]] ok`) || !strings.Contains(got, `2 txn([["w",4,2]]) fail`) {
 			t.Errorf("%s was read as %s:\n%s", text, rep.Format, got)

@@ -8,21 +8,23 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/phrase"
 )
 
 // detect tells the format of a file by its first byte that is not white space,
 // and then by the fields or columns that it finds; why says what decided.
-func detect(src *source) (name, why string, err error) {
-	text := strings.TrimLeft(src.text, " \t\r\n")
+func detect(src *ingest.Source) (name, why string, err error) {
+	text := strings.TrimLeft(src.Text, " \t\r\n")
 	if text == "" {
 		return "native", "the file is empty", nil
 	}
 	if isDbcop(text) {
 		return "dbcop", `nested JSON lists of transactions with "events"`, nil
 	}
-	switch rest := afterComments(text); {
-	case strings.HasPrefix(rest, "{") && strings.HasPrefix(afterSpace(rest, 1), `"pinyon"`):
+	switch rest := ingest.AfterComments(text); {
+	case strings.HasPrefix(rest, "{") && strings.HasPrefix(ingest.AfterSpace(rest, 1), `"pinyon"`):
 		return "native", "a header that starts with \"pinyon\"", nil // its own reader says best what is wrong
 	case dbcopTextStart().MatchString(phrase.FirstLine(rest)):
 		return "dbcop", "a transaction such as [x==1 x:=2]", nil
@@ -34,7 +36,7 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectObject(src, text)
 	case '[', '(':
 		if name, why = detectList(text); name == "elle-json" {
-			name, why, err = detectArray(src, afterSpace(text, 1), why)
+			name, why, err = detectArray(src, ingest.AfterSpace(text, 1), why)
 		}
 	case ';':
 		name, why, err = detectAfterComment(src)
@@ -63,8 +65,8 @@ func detect(src *source) (name, why string, err error) {
 }
 
 // noFormat returns the error for a file in no known format.
-func noFormat(s *source, message string) error {
-	return &history.Error{Path: s.path, Line: 1, Msg: message, NoFormat: true}
+func noFormat(s *ingest.Source, message string) error {
+	return &history.Error{Path: s.Path, Line: 1, Msg: message, NoFormat: true}
 }
 
 // isJSON reports whether the start of text is JSON with at least one value in it. EDN may start with the same
@@ -85,26 +87,28 @@ func isJSON(text string) bool {
 }
 
 // isEventOfS2 reports whether a field is the event of a record of S2, which is an object.
-func isEventOfS2(e entry) bool { return e.key == "event" && e.value.Kind() != history.KindString }
+func isEventOfS2(e ingest.Entry) bool {
+	return e.Key == "event" && e.Value.Kind() != history.KindString
+}
 
 // detectObject tells apart what opens with '{': EDN by its colon, JSON by the
 // fields of its first object.
-func detectObject(src *source, text string) (name, why string, err error) {
-	if !strings.HasPrefix(afterSpace(text, 1), `"`) {
+func detectObject(src *ingest.Source, text string) (name, why string, err error) {
+	if !strings.HasPrefix(ingest.AfterSpace(text, 1), `"`) {
 		return only(src, kvMap(text))
 	}
-	r := src.jsonFrom(len(src.text) - len(text))
+	r := src.JSONFrom(len(src.Text) - len(text))
 	// The file may turn out to be a table, so accept the values that only tables have.
-	r.isTable = true
-	es, err := r.object()
-	r.isTable = false
+	r.IsTable = true
+	es, err := r.Object()
+	r.IsTable = false
 	if err != nil {
 		return "", "", err
 	}
 	has := map[string]bool{}
 	for _, e := range es {
-		has[e.key] = true
-		if e.key == "event" && (e.value == history.String("invoke") || e.value == history.String("complete")) {
+		has[e.Key] = true
+		if e.Key == "event" && (e.Value == history.String("invoke") || e.Value == history.String("complete")) {
 			has["note"] = true // one of Pinyon's event lines
 		}
 	}
@@ -117,8 +121,8 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		{has["kind"] && has["invoke_ns"], guess{"splitbrain", `JSON lines with "kind" and "invoke_ns"`}},
 		{has["action"] && slices.ContainsFunc(es, isChaosField), guess{"chaos", `JSON lines with "action"`}},
 		{slices.ContainsFunc(es, isEventOfS2) && has["client_id"], guess{"s2", `JSON lines with "event" and "client_id"`}},
-		{has["Input"] && porcupineShape(text), guess{"table", porcupineWhy}},
-		{(has["ClientId"] || has["ClientID"]) && has["Input"] && !porcupineShape(text), guess{"etcd-report", `JSON objects with "ClientId" and "Input"`}},
+		{has["Input"] && table.PorcupineShape(text), guess{"table", porcupineWhy}},
+		{(has["ClientId"] || has["ClientID"]) && has["Input"] && !table.PorcupineShape(text), guess{"etcd-report", `JSON objects with "ClientId" and "Input"`}},
 		{isJepsenEvent(es), guess{"elle-json", `JSON lines with "type"`}},
 	} {
 		if g.fits {
@@ -135,41 +139,42 @@ func detectObject(src *source, text string) (name, why string, err error) {
 // too, and must not get Jepsen's defaults. So its value must be one of Jepsen's. If the object has fields that Jepsen
 // does not define, it must also name its process and its operation in Jepsen's way. And if such a field may be a time,
 // the first event must be no completion, or else the rows are probably whole operations with their own times.
-func isJepsenEvent(es []entry) bool {
+func isJepsenEvent(es []ingest.Entry) bool {
 	var isTyped, isCompletion, hasProcess, hasOperation, hasOthers, hasOwnTime bool
 	for i := range es {
-		switch e := &es[i]; e.key {
+		switch e := &es[i]; e.Key {
 		case "type":
-			_, isTyped = kinds[e.name()]
-			isCompletion = e.name() == "ok" || e.name() == "fail"
+			_, isTyped = ingest.Kinds[e.Name()]
+			isCompletion = e.Name() == "ok" || e.Name() == "fail"
 		case "process":
 			hasProcess = true
-			hasOperation = hasOperation || e.name() == "nemesis" // its events need no name
+			hasOperation = hasOperation || e.Name() == "nemesis" // its events need no name
 		case "f":
 			hasOperation = true
 		case "value":
-			hasOperation = hasOperation || microOps(e.val().Literal()) // Elle leaves out the name of a transaction
+			// Elle leaves out the name of a transaction.
+			hasOperation = hasOperation || ingest.MicroOps(e.Val().Literal())
 		case "time", "index", "error":
 		default:
 			hasOthers = true
-			hasOwnTime = hasOwnTime || mayBeATime(e.val())
+			hasOwnTime = hasOwnTime || ingest.MayBeATime(e.Val())
 		}
 	}
 	return isTyped && (!hasOthers || hasProcess && hasOperation) && !(isCompletion && hasOwnTime)
 }
 
 // detectArray identifies a JSON array by its first object.
-func detectArray(src *source, first, elleWhy string) (name, why string, err error) {
+func detectArray(src *ingest.Source, first, elleWhy string) (name, why string, err error) {
 	isElle := true // also if the first object is malformed, so that a reader says what is wrong
-	_ = src.objects(func(es []entry, _ int) error {
+	_ = src.Objects(func(es []ingest.Entry, _ int) error {
 		isElle = len(es) == 0 || isJepsenEvent(es)
-		return errEnough
+		return ingest.ErrEnough
 	})
 	if isElle {
 		return "elle-json", elleWhy, nil
 	}
 	if name, why, err = detectObject(src, first); name == "native" || name == "splitbrain" {
-		err = src.errorOn(1, "a JSON array, but the format %s has one object per line; convert it with jq -c '.[]'", name)
+		err = src.ErrorOn(1, "a JSON array, but the format %s has one object per line; convert it with jq -c '.[]'", name)
 	}
 	return name, why, err
 }
@@ -181,7 +186,7 @@ type guess struct{ name, why string }
 
 // only returns the one guess there is. Several are an error: a format taken for
 // another may give a wrong verdict, and the user knows.
-func only(s *source, fit []guess) (name, why string, err error) {
+func only(s *ingest.Source, fit []guess) (name, why string, err error) {
 	switch len(fit) {
 	case 0:
 		return "", "", nil
@@ -189,20 +194,20 @@ func only(s *source, fit []guess) (name, why string, err error) {
 		return fit[0].name, fit[0].why, nil
 	}
 	both := phrase.Join(fit, ", ", func(g guess) string { return g.name + " (" + g.why + ")" })
-	return "", "", s.errorOn(1, "ambiguous format: %s; choose one with --format", both)
+	return "", "", s.ErrorOn(1, "ambiguous format: %s; choose one with --format", both)
 }
 
 // isChaosField reports whether a field is typical of chaos. Many other logs have a field "action" too.
-func isChaosField(e entry) bool {
-	action := fName(e.val())
-	return e.key == "proc" || e.key == "action" && (action == "invoke" || action == "return")
+func isChaosField(e ingest.Entry) bool {
+	action := ingest.FName(e.Val())
+	return e.Key == "proc" || e.Key == "action" && (action == "invoke" || action == "return")
 }
 
 // chaosAfterState reports whether the object behind the first is an event of
 // chaos: the first may be a state.
-func chaosAfterState(r *jsonRows) bool {
-	es, err := r.object()
-	hasAction := slices.ContainsFunc(es, func(e entry) bool { return e.key == "action" })
+func chaosAfterState(r *ingest.JSONRows) bool {
+	es, err := r.Object()
+	hasAction := slices.ContainsFunc(es, func(e ingest.Entry) bool { return e.Key == "action" })
 	return err == nil && hasAction && slices.ContainsFunc(es, isChaosField)
 }
 
@@ -212,20 +217,20 @@ func chaosAfterState(r *jsonRows) bool {
 // that is a string, an operation of theirs, and neither :time nor :index.
 func kvMap(text string) []guess {
 	jepsen, kv := guess{"jepsen-edn", "a stream of EDN maps"}, guess{"porcupine-kv", "EDN maps with :key and get, put or append"}
-	r := newEDN(text)
-	es, err := r.entries()
+	r := ingest.NewEDN(text)
+	es, err := r.Entries()
 	if err != nil {
 		return []guess{jepsen}
 	}
 	key, f, strict := false, "", true
 	for _, e := range es {
-		switch e.key {
+		switch e.Key {
 		case "key":
-			key = e.value.Kind() == history.KindString
+			key = e.Value.Kind() == history.KindString
 		case "f":
-			f = fName(e.value)
+			f = ingest.FName(e.Value)
 		case "value":
-			strict = strict && (e.literal == history.NullLiteral || e.literal.Kind() == history.KindString)
+			strict = strict && (e.Literal == history.NullLiteral || e.Literal.Kind() == history.KindString)
 		case "time", "index":
 			return []guess{jepsen}
 		case "process", "type":
@@ -244,11 +249,11 @@ func kvMap(text string) []guess {
 
 // detectList tells apart what opens with '[' or '('.
 func detectList(text string) (name, why string) {
-	inner := afterSpace(text, 1)
+	inner := ingest.AfterSpace(text, 1)
 	switch {
 	case text[0] == '[' && violinLine(text):
 		return "violin", "a line [id] call or [id] return"
-	case text[0] == '[' && strings.HasPrefix(inner, "{") && strings.HasPrefix(afterSpace(inner, 1), `"`):
+	case text[0] == '[' && strings.HasPrefix(inner, "{") && strings.HasPrefix(ingest.AfterSpace(inner, 1), `"`):
 		return "elle-json", "a JSON array of objects"
 	case inner == "" || strings.IndexByte("{[(#;])", inner[0]) >= 0:
 		return "knossos", fmt.Sprintf("one EDN list that starts with %q", text[0])
@@ -261,14 +266,14 @@ func detectList(text string) (name, why string) {
 // tupleOpens reports whether the list that opens here is a process, an event
 // type and more.
 func tupleOpens(text string) bool {
-	r := newEDN(text)
-	r.at = 1
-	if _, err := r.value(0); err != nil {
+	r := ingest.NewEDN(text)
+	r.At = 1
+	if _, err := r.Value(0); err != nil {
 		return false
 	}
-	v, err := r.value(0)
+	v, err := r.Value(0)
 	name, _ := v.Str()
-	_, isKind := kinds[name]
+	_, isKind := ingest.Kinds[name]
 	return err == nil && isKind && v.Kind() == history.KindKeyword
 }
 
@@ -281,15 +286,15 @@ func violinLine(text string) bool {
 }
 
 // detectAfterComment looks behind the comments that open an EDN file.
-func detectAfterComment(src *source) (name, why string, err error) {
-	r := newEDN(src.text)
-	err = r.skip(0)
-	switch rest := src.text[r.at:]; {
+func detectAfterComment(src *ingest.Source) (name, why string, err error) {
+	r := ingest.NewEDN(src.Text)
+	err = r.Skip(0)
+	switch rest := src.Text[r.At:]; {
 	case err != nil:
 		return "jepsen-edn", "an EDN comment", nil
 	case rest == "":
 		return "jepsen-edn", "nothing but EDN comments", nil
-	case strings.HasPrefix(src.text, headerMark):
+	case strings.HasPrefix(src.Text, ingest.HeaderMark):
 		return "jepsen-edn", "Pinyon's own header in a comment", nil
 	case rest[0] == '{':
 		return only(src, kvMap(rest))
@@ -308,7 +313,7 @@ func detectHash(text string) (name, why string) {
 		if strings.HasPrefix(strings.TrimSpace(line[1:]), "@object") {
 			return "violin", "a comment # @object"
 		}
-		if rest = afterSpace(more, 0); violinLine(rest) {
+		if rest = ingest.AfterSpace(more, 0); violinLine(rest) {
 			return "violin", "a line [id] call or [id] return"
 		}
 	}
@@ -322,12 +327,12 @@ func detectHash(text string) (name, why string) {
 }
 
 // detectTable tells the tables whose columns are known.
-func detectTable(src *source) (name, why string, err error) {
+func detectTable(src *ingest.Source) (name, why string, err error) {
 	var fit []guess
-	if hasColumns(src, "call_ns", "return_ns", "op") {
+	if table.HasColumns(src, "call_ns", "return_ns", "op") {
 		fit = append(fit, guess{"turnpike", "the columns call_ns, return_ns and op"})
 	}
-	if hasColumns(src, "ClientID", "Kind", "Action") {
+	if table.HasColumns(src, "ClientID", "Kind", "Action") {
 		fit = append(fit, guess{"turnpike-events", "the columns ClientID, Kind and Action"})
 	}
 	return only(src, fit)
@@ -338,9 +343,9 @@ func detectTable(src *source) (name, why string, err error) {
 // their own, so every operation must fit their grammar. Where only some do, and
 // no other operation than theirs stands there, the file may be an etcd log with
 // a mistake in it, and the user must say.
-func detectLog(src *source) (name, why string, err error) {
+func detectLog(src *ingest.Source) (name, why string, err error) {
 	var t logTally
-	if err := src.lines(t.line(src)); err != nil {
+	if err := src.Lines(t.line(src)); err != nil {
 		return "", "", err
 	}
 	etcd := guess{"etcd-log", "operations read, write and cas after " + strings.TrimSpace(etcdPrefix)}
@@ -371,7 +376,7 @@ type logTally struct {
 	logged     bool  // some line is Jepsen's
 }
 
-func (t *logTally) line(src *source) func(string, int32, int) error {
+func (t *logTally) line(src *ingest.Source) func(string, int32, int) error {
 	return func(text string, line int32, _ int) error {
 		t.logged = t.logged || strings.Contains(text, "jepsen.")
 		l := cutLog(text)
@@ -385,14 +390,14 @@ func (t *logTally) line(src *source) func(string, int32, int) error {
 		if l.prefix != etcdPrefix || t.alike < t.ops-1 {
 			return nil // one that is of another log decides
 		}
-		if strings.Contains(l.rest, logHintKeyword) {
+		if strings.Contains(l.rest, ingest.LogHintKeyword) {
 			return nil // the etcd logs have no hints, so this is another log
 		}
 		ev, err := l.event(src, line)
 		if err == nil {
 			err = checkEtcd(src, &ev, &l)
 		}
-		client := isDigit(l.process[0])
+		client := ingest.IsDigit(l.process[0])
 		if !client || l.f == ":read" || l.f == ":write" || l.f == ":cas" {
 			t.alike++
 		}

@@ -39,7 +39,7 @@ func TestCorpusIsDetected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		src.path = "-"
+		src.Path = "-"
 		got, why, err := detect(src)
 		if err != nil || got != want || why == "" {
 			t.Errorf("%s: detected %q (%s) %v, want %q", row.file, got, why, err, want)

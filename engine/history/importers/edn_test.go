@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 var ednValues = []struct{ edn, json string }{
@@ -29,7 +30,7 @@ var ednValues = []struct{ edn, json string }{
 
 func TestEDNValues(t *testing.T) {
 	for _, c := range ednValues {
-		v, err := ParseEDN(c.edn)
+		v, err := ingest.ParseEDN(c.edn)
 		if err != nil || v.Text() != c.json {
 			t.Errorf("%s: got %s %v, want %s", c.edn, v.Text(), err, c.json)
 		}
@@ -51,7 +52,7 @@ var ednMistakes = []struct {
 
 func TestEDNMistakes(t *testing.T) {
 	for _, c := range ednMistakes {
-		_, err := ParseEDN(c.edn)
+		_, err := ingest.ParseEDN(c.edn)
 		var syntax *history.SyntaxError
 		if !errors.As(err, &syntax) || syntax.Offset != c.at || !strings.Contains(syntax.Msg, c.msg) {
 			t.Errorf("%.20q: got %v (%+v), want %q at %d", c.edn, err, syntax, c.msg, c.at)
@@ -65,7 +66,7 @@ func TestEDNDepthFitsCanonicalText(t *testing.T) {
 	for _, nest := range [][2]string{{"{:a ", "}"}, {"#{", "}"}, {"#t [", "]"}, {"[", "]"}} {
 		deepest := ""
 		for n := 1; n < 80; n++ {
-			v, err := ParseEDN(strings.Repeat(nest[0], n) + ":x" + strings.Repeat(nest[1], n))
+			v, err := ingest.ParseEDN(strings.Repeat(nest[0], n) + ":x" + strings.Repeat(nest[1], n))
 			if err != nil {
 				break
 			}
@@ -93,13 +94,13 @@ func FuzzEDN(f *testing.F) {
 	f.Add(`[[:r -1 nil] [:append "k" [0 12,]] []]`)
 	f.Add(`[-0]`)
 	f.Fuzz(func(t *testing.T, text string) {
-		r := newEDN(text)
-		if l, end := r.plainLiteral(); l != "" {
-			if v, err := r.value(1); err != nil || v.Literal() != l || r.at != end {
+		r := ingest.NewEDN(text)
+		if l, end := r.PlainLiteral(); l != "" {
+			if v, err := r.Value(1); err != nil || v.Literal() != l || r.At != end {
 				t.Errorf("%q: the shortcut reads %s, want %s, %v", text, l, v.Text(), err)
 			}
 		}
-		v, err := ParseEDN(text)
+		v, err := ingest.ParseEDN(text)
 		if err != nil {
 			return
 		}

@@ -4,6 +4,8 @@ import (
 	"flag"
 	"math/rand/v2"
 	"testing"
+
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 var shortcutCases = flag.Int("shortcuts.n", 50_000, "random events for the EDN shortcut")
@@ -25,16 +27,16 @@ func TestPlainEventsEqualGeneralOnes(t *testing.T) {
 			text += fields[k][0] + " " + fields[k][1] + pick(", ", ", ", " ", " ", ",", "")
 		}
 		text += pick("}", "}", "}{", "")
-		r, got := newEDN(text), event{line: 1}
-		if !r.plainEvent(&got) {
-			if r.at != 0 {
+		r, got := ingest.NewEDN(text), ingest.Event{Line: 1}
+		if !r.PlainEvent(&got) {
+			if r.At != 0 {
 				t.Fatalf("%s: gave up, but moved", text)
 			}
 			continue
 		}
 		plain++
-		f := &ednFile{src: newSource("", text, &Options{}), r: newEDN(text)}
-		if want, err := f.form(); err != nil || got != want || r.at != f.r.at {
+		f := &ednFile{src: ingest.NewSource("", text, &Options{}), r: ingest.NewEDN(text)}
+		if want, err := f.form(); err != nil || got != want || r.At != f.r.At {
 			t.Fatalf("%s: got %+v, want %+v, %v", text, got, want, err)
 		}
 	}

@@ -1,6 +1,10 @@
 package importers
 
-import "testing"
+import (
+	"testing"
+
+	"pinyon/engine/history/importers/internal/ingest"
+)
 
 func TestPlainMapsEqualGeneralOnes(t *testing.T) {
 	for m, plain := range map[string]bool{
@@ -8,8 +12,8 @@ func TestPlainMapsEqualGeneralOnes(t *testing.T) {
 		`{"$kw" "a"}`: false, `{1 2 1 3}`: false, `{1}`: false, `{1 [[{}]]}`: false, `{1 [[2`: false,
 	} {
 		text := "[[:poll " + m + "] 1]"
-		got, _ := newEDN(text).plainLiteral()
-		if want, _ := newEDN(text).value(1); (got != "") != plain || plain && got != want.Literal() {
+		got, _ := ingest.NewEDN(text).PlainLiteral()
+		if want, _ := ingest.NewEDN(text).Value(1); (got != "") != plain || plain && got != want.Literal() {
 			t.Errorf("%s: got %s, want %s", text, got, want.Text())
 		}
 	}

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/internal/testkit/compare"
 )
 
 // wide is a text in UTF-16.
@@ -46,7 +49,7 @@ func TestEveryFormatIsReadHoweverItWasSaved(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", s.name, err)
 		}
-		want := show(h)
+		want := compare.Show(h)
 		for name, text := range map[string]string{
 			"a mark":                  "\uFEFF" + s.text,
 			"UTF-16":                  wide("\uFEFF"+s.text, binary.LittleEndian),
@@ -59,7 +62,7 @@ func TestEveryFormatIsReadHoweverItWasSaved(t *testing.T) {
 			"UTF-16 in a packed file": gzipped(t, wide("\uFEFF"+s.text, binary.LittleEndian)),
 		} {
 			h, r, err := load(text, Options{})
-			if err != nil || show(h) != want || r.Format != s.format {
+			if err != nil || compare.Show(h) != want || r.Format != s.format {
 				t.Errorf("%s, %s: %v", s.name, name, err)
 			}
 		}
@@ -90,7 +93,7 @@ func TestWhatIsNoTextIsRefused(t *testing.T) {
 
 func TestUTF16MayHaveAReplacementCharacterOfItsOwn(t *testing.T) {
 	for _, data := range []string{"\xff\xfea\x00\xfd\xff\n\x00", "\xfe\xff\x00a\xff\xfd\x00\n"} {
-		if text, err := decodeText("h", data); text != "a\uFFFD\n" || err != nil {
+		if text, err := ingest.DecodeText("h", data); text != "a\uFFFD\n" || err != nil {
 			t.Errorf("%q became %q, %v", data, text, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 // An etcd robustness report is a folder of client-*/operations.json, each a
@@ -47,42 +48,42 @@ import (
 // One that etcd itself refused (a compacted or future revision) did nothing:
 // Fail. For watches see etcdWatches.
 type etcdReader struct {
-	src *source
-	x   *intervals
+	src *ingest.Source
+	x   *ingest.Intervals
 	one bool // one file makes the history, so lines say where operations stand
 }
 
 // readEtcdReport reads the parts of a report, or one operations.json.
-func readEtcdReport(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &etcdReader{src: src, x: newIntervals(src), one: src.parts == nil}
-	if err := src.objects(r.operation); err != nil { // a source that has parts has no text of its own
+func readEtcdReport(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	r := &etcdReader{src: src, x: ingest.NewIntervals(src), one: src.Parts == nil}
+	if err := src.Objects(r.operation); err != nil { // a source that has parts has no text of its own
 		return nil, err
 	}
-	for _, path := range src.parts {
+	for _, path := range src.Parts {
 		var err error
 		if r.src, err = openEtcdPart(path, o); err == nil {
-			err = r.src.objects(r.operation)
+			err = r.src.Objects(r.operation)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
 	model := "etcd"
-	if watches := clientFiles(src.path, "watch.json"); !o.Watches {
+	if watches := clientFiles(src.Path, "watch.json"); !o.Watches {
 		rep.UnreadWatches = len(watches)
 	} else if err := readEtcdWatches(r.x, watches, o); err != nil {
 		return nil, err
 	} else {
 		model = "watch"
 	}
-	h, err := r.x.finish(o, rep)
+	h, err := r.x.Finish(o, rep)
 	if err == nil {
 		h.Header.Model = model
 	}
 	return h, err
 }
 
-func openEtcdPart(path string, o *Options) (*source, error) {
+func openEtcdPart(path string, o *Options) (*ingest.Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, err
@@ -92,47 +93,47 @@ func openEtcdPart(path string, o *Options) (*source, error) {
 	}
 	src, err := open(path, o)
 	if err == nil {
-		src.format = "etcd-report"
+		src.Format = "etcd-report"
 	}
 	return src, err
 }
 
 // operation reads one object of operations.json.
-func (r *etcdReader) operation(es []entry, at int) error {
-	var fields []entry
+func (r *etcdReader) operation(es []ingest.Entry, at int) error {
+	var fields []ingest.Entry
 	for _, name := range [...]string{"ClientId", "Input", "Call", "Output", "Return"} {
-		k := slices.IndexFunc(es, func(e entry) bool { return strings.EqualFold(e.key, name) })
+		k := slices.IndexFunc(es, func(e ingest.Entry) bool { return strings.EqualFold(e.Key, name) })
 		if k < 0 {
-			return r.src.errorAt(at, "an operation of an etcd report needs ClientId, Input, Call, Output and Return")
+			return r.src.ErrorAt(at, "an operation of an etcd report needs ClientId, Input, Call, Output and Return")
 		}
 		fields = append(fields, es[k])
 	}
 	client, input, call, output, ret := fields[0], fields[1], fields[2], fields[3], fields[4]
-	op := rawOp{}
+	op := ingest.RawOp{}
 	var okCall, okReturn bool
-	op.Invoke, okCall = call.value.Int64()
-	op.Return, okReturn = ret.value.Int64()
+	op.Invoke, okCall = call.Value.Int64()
+	op.Return, okReturn = ret.Value.Int64()
 	if !okCall || !okReturn {
-		return r.src.errorAt(at, "Call and Return must be integers")
+		return r.src.ErrorAt(at, "Call and Return must be integers")
 	}
-	why := cmp.Or(wrongEtcdField(input.value), wrongEtcdField(output.value))
+	why := cmp.Or(wrongEtcdField(input.Value), wrongEtcdField(output.Value))
 	if why != "" {
-		return r.src.errorAt(at, "%s", why)
+		return r.src.ErrorAt(at, "%s", why)
 	}
-	if op.F, op.In, why = etcdRequest(input.value); why != "" {
-		return r.src.errorAt(input.at, "%s", why)
+	if op.F, op.In, why = etcdRequest(input.Value); why != "" {
+		return r.src.ErrorAt(input.At, "%s", why)
 	}
-	if why = etcdResponse(&op, output.value); why != "" {
-		return r.src.errorAt(output.at, "%s", why)
+	if why = etcdResponse(&op, output.Value); why != "" {
+		return r.src.ErrorAt(output.At, "%s", why)
 	}
 	if op.Outcome != history.Info && op.Return < op.Invoke {
-		return r.src.errorAt(ret.at, "the request has a response, but returns at %d, before its call at %d", op.Return, op.Invoke)
+		return r.src.ErrorAt(ret.At, "the request has a response, but returns at %d, before its call at %d", op.Return, op.Invoke)
 	}
 	line := int32(0)
 	if r.one {
-		line = r.src.line(at)
+		line = r.src.Line(at)
 	}
-	r.x.add(client.val(), op, line)
+	r.x.Add(client.Val(), op, line)
 	return nil
 }
 
@@ -161,7 +162,7 @@ func wrongEtcdField(v history.Value) (why string) {
 	for _, m := range members {
 		name, _ := m.Key.Str()
 		if kind, known := etcdFieldKinds[name]; known && m.Value != history.Null && m.Value.Kind() != kind {
-			return fmt.Sprintf("%s must be %s, got %s", name, kind, orNone(m.Value.Text()))
+			return fmt.Sprintf("%s must be %s, got %s", name, kind, ingest.OrNone(m.Value.Text()))
 		}
 		inner = append(inner, m.Value)
 	}
@@ -181,15 +182,15 @@ func etcdRequest(in history.Value) (f string, v history.Value, why string) {
 	case "txn":
 		return etcdTxn(in.Get("Txn"))
 	case "leaseGrant":
-		return "lease-grant", object("lease", number64(in.Get("LeaseGrant").Get("LeaseID"))), ""
+		return "lease-grant", ingest.Object("lease", number64(in.Get("LeaseGrant").Get("LeaseID"))), ""
 	case "leaseRevoke":
-		return "lease-revoke", object("lease", number64(in.Get("LeaseRevoke").Get("LeaseID"))), ""
+		return "lease-revoke", ingest.Object("lease", number64(in.Get("LeaseRevoke").Get("LeaseID"))), ""
 	case "compact":
-		return "compact", object("revision", number64(in.Get("Compact").Get("Revision"))), ""
+		return "compact", ingest.Object("revision", number64(in.Get("Compact").Get("Revision"))), ""
 	case "defragment":
-		return "defragment", object(), ""
+		return "defragment", ingest.Object(), ""
 	}
-	return "", v, "unknown type " + orNone(in.Get("Type").Text()) + " of a request; expected range, txn, leaseGrant, leaseRevoke, compact or defragment"
+	return "", v, "unknown type " + ingest.OrNone(in.Get("Type").Text()) + " of a request; expected range, txn, leaseGrant, leaseRevoke, compact or defragment"
 }
 
 // unknownField says that a part of a request asks for something that none of
@@ -202,7 +203,7 @@ func unknownField(what string, v history.Value, names ...string) (why string) {
 			continue
 		}
 		if name, _ := m.Key.Str(); !slices.Contains(names, name) {
-			return "a " + what + " with the field " + orNone(name) + ", which is not supported; supported fields: " + strings.Join(names, ", ")
+			return "a " + what + " with the field " + ingest.OrNone(name) + ", which is not supported; supported fields: " + strings.Join(names, ", ")
 		}
 	}
 	return ""
@@ -224,12 +225,12 @@ func etcdTxn(txn history.Value) (f string, v history.Value, why string) {
 			return "", v, why
 		}
 		if version := number64(c.Get("ExpectedVersion")); version != history.Int(0) {
-			compare[i] = object("key", text(c.Get("Key")), "version", version)
+			compare[i] = ingest.Object("key", text(c.Get("Key")), "version", version)
 		} else {
-			compare[i] = object("key", text(c.Get("Key")), "mod_revision", number64(c.Get("ExpectedRevision")))
+			compare[i] = ingest.Object("key", text(c.Get("Key")), "mod_revision", number64(c.Get("ExpectedRevision")))
 		}
 	}
-	return "txn", object("compare", history.Array(compare...), "then", history.Array(then...), "else", history.Array(other...)), ""
+	return "txn", ingest.Object("compare", history.Array(compare...), "then", history.Array(then...), "else", history.Array(other...)), ""
 }
 
 // alone makes an operation of its own of the one step of a transaction.
@@ -256,18 +257,18 @@ func etcdOps(list history.Value) (ops []history.Value, why string) {
 		case "put-operation":
 			put := op.Get("Put")
 			why = unknownField("put", put, "Key", "Value", "LeaseID")
-			ops[i] = object("op", history.String("put"), "key", text(put.Get("Key")), "value", etcdValue(put.Get("Value")))
+			ops[i] = ingest.Object("op", history.String("put"), "key", text(put.Get("Key")), "value", etcdValue(put.Get("Value")))
 			if lease := number64(put.Get("LeaseID")); lease != history.Int(0) {
 				ops[i] = with(ops[i], "lease", lease)
 			}
 		case "delete-operation":
 			why = unknownField("delete", op.Get("Delete"), "Key", "End")
-			ops[i] = object("op", history.String("delete"), "key", text(op.Get("Delete").Get("Key")))
+			ops[i] = ingest.Object("op", history.String("delete"), "key", text(op.Get("Delete").Get("Key")))
 			if end := text(op.Get("Delete").Get("End")); end != history.String("") {
 				ops[i] = with(ops[i], "end", end)
 			}
 		default:
-			return nil, "unknown type " + orNone(op.Get("Type").Text()) + " of an operation; expected range-operation, put-operation or delete-operation"
+			return nil, "unknown type " + ingest.OrNone(op.Get("Type").Text()) + " of an operation; expected range-operation, put-operation or delete-operation"
 		}
 		if why != "" {
 			return nil, why
@@ -277,7 +278,7 @@ func etcdOps(list history.Value) (ops []history.Value, why string) {
 }
 
 func etcdRange(r history.Value) (v history.Value, why string) {
-	v = object("start", text(r.Get("Start")), "end", text(r.Get("End")), "limit", number64(r.Get("Limit")))
+	v = ingest.Object("start", text(r.Get("Start")), "end", text(r.Get("End")), "limit", number64(r.Get("Limit")))
 	for _, only := range [...][2]string{{"KeysOnly", "keys_only"}, {"CountOnly", "count_only"}} {
 		if r.Get(only[0]) == history.True {
 			v = with(v, only[1], history.True)
@@ -292,20 +293,20 @@ func etcdValue(v history.Value) history.Value {
 	if s, _ := v.Get("Value").Str(); len(s) >= 20 {
 		h := fnv.New32a()
 		h.Write([]byte(s))
-		return object("hash", history.Int(int64(h.Sum32())))
+		return ingest.Object("hash", history.Int(int64(h.Sum32())))
 	} else if s != "" {
 		return history.String(s)
 	}
 	if hash := v.Get("Hash"); hash.Kind() == history.KindInt && hash != history.Int(0) {
-		return object("hash", hash)
+		return ingest.Object("hash", hash)
 	}
 	return history.String("")
 }
 
 // etcdResponse sets outcome, output, error and hints.
-func etcdResponse(op *rawOp, out history.Value) (why string) {
+func etcdResponse(op *ingest.RawOp, out history.Value) (why string) {
 	if out.Kind() != history.KindObject {
-		return "Output must be an object, got " + orNone(out.Text())
+		return "Output must be an object, got " + ingest.OrNone(out.Text())
 	}
 	revision := number64(out.Get("Revision"))
 	failed, _ := out.Get("Error").Str()
@@ -330,7 +331,7 @@ func etcdResponse(op *rawOp, out history.Value) (why string) {
 	return why
 }
 
-func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
+func etcdAnswer(op *ingest.RawOp, out history.Value) (v history.Value, why string) {
 	txn := out.Get("Txn")
 	results, _ := txn.Get("Results").Elems()
 	answer := out.Get("Range")
@@ -352,16 +353,16 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 			return v, "the response to a " + op.F + " needs Txn"
 		}
 	default:
-		return object(), ""
+		return ingest.Object(), ""
 	}
 	failure := txn.Get("Failure") == history.True
 	switch {
 	case op.F == "put":
-		return object(), ""
+		return ingest.Object(), ""
 	case op.F == "delete" && len(results) != 1:
 		return v, "the response to a delete needs one result"
 	case op.F == "delete":
-		return object("deleted", number64(results[0].Get("Deleted"))), ""
+		return ingest.Object("deleted", number64(results[0].Get("Deleted"))), ""
 	}
 	branch, _ := op.In.Get("then").Elems()
 	if failure {
@@ -375,23 +376,23 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 		case "range":
 			results[i] = etcdKVs(step, results[i])
 		case "put":
-			results[i] = object()
+			results[i] = ingest.Object()
 		default:
-			results[i] = object("deleted", number64(results[i].Get("Deleted")))
+			results[i] = ingest.Object("deleted", number64(results[i].Get("Deleted")))
 		}
 	}
-	return object("succeeded", history.Bool(!failure), "results", history.Array(results...)), ""
+	return ingest.Object("succeeded", history.Bool(!failure), "results", history.Array(results...)), ""
 }
 
 // etcdKVs is the answer of a range, without what it did not ask for.
 func etcdKVs(asked, answer history.Value) history.Value {
-	count := object("count", number64(answer.Get("Count")))
+	count := ingest.Object("count", number64(answer.Get("Count")))
 	if asked.Get("count_only") == history.True {
 		return count
 	}
 	kvs, _ := answer.Get("KVs").Elems()
 	for i, kv := range kvs {
-		kvs[i] = object("key", text(kv.Get("Key")), "mod_revision", number64(kv.Get("ModRevision")))
+		kvs[i] = ingest.Object("key", text(kv.Get("Key")), "mod_revision", number64(kv.Get("ModRevision")))
 		if asked.Get("keys_only") != history.True {
 			kvs[i] = with(kvs[i], "value", etcdValue(kv.Get("Value")))
 		}
@@ -405,7 +406,7 @@ func etcdKVs(asked, answer history.Value) history.Value {
 // with adds a member to an object.
 func with(v history.Value, name string, value history.Value) history.Value {
 	members, _ := v.Members()
-	w, _ := history.Object(append(members, stringMember(name, value))...)
+	w, _ := history.Object(append(members, ingest.StringMember(name, value))...)
 	return cmp.Or(w, v) // v if it has one of this name
 }
 

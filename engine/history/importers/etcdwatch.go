@@ -17,13 +17,14 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 // etcdWatches is the state of readEtcdWatches.
 type etcdWatches struct {
-	ops *intervals
+	ops *ingest.Intervals
 	// src is the file being read.
-	src *source
+	src *ingest.Source
 	// fallbackTime stands in for the missing time of a response. It is later than every call in the report.
 	fallbackTime int64
 	// hasIsCreate says that some event in the report has the field IsCreate, so that its absence means false and
@@ -34,22 +35,22 @@ type etcdWatches struct {
 }
 
 // readEtcdWatches adds the watches in the files at paths to x, which holds the other operations of the report.
-func readEtcdWatches(x *intervals, paths []string, o *Options) error {
+func readEtcdWatches(x *ingest.Intervals, paths []string, o *Options) error {
 	r := etcdWatches{ops: x}
-	for i := range x.h.Len() {
-		r.fallbackTime = max(r.fallbackTime, x.h.Invoke(i)+1)
+	for i := range x.H.Len() {
+		r.fallbackTime = max(r.fallbackTime, x.H.Invoke(i)+1)
 	}
-	parts := make([]*source, len(paths))
+	parts := make([]*ingest.Source, len(paths))
 	for k, path := range paths {
 		var err error
 		if parts[k], err = openEtcdPart(path, o); err != nil {
 			return err
 		}
-		r.hasIsCreate = r.hasIsCreate || strings.Contains(parts[k].text, `"IsCreate"`)
+		r.hasIsCreate = r.hasIsCreate || strings.Contains(parts[k].Text, `"IsCreate"`)
 	}
 	for _, r.src = range parts {
 		r.watchCount = 0
-		if err := r.src.objects(r.watch); err != nil {
+		if err := r.src.Objects(r.watch); err != nil {
 			return err
 		}
 	}
@@ -57,25 +58,25 @@ func readEtcdWatches(x *intervals, paths []string, o *Options) error {
 }
 
 // watch adds the operations of one watch, given the fields of its object and the object's offset in the file.
-func (r *etcdWatches) watch(fields []entry, at int) error {
+func (r *etcdWatches) watch(fields []ingest.Entry, at int) error {
 	get := func(name string) history.Value {
-		if k := slices.IndexFunc(fields, func(e entry) bool { return e.key == name }); k >= 0 {
-			return fields[k].val()
+		if k := slices.IndexFunc(fields, func(e ingest.Entry) bool { return e.Key == name }); k >= 0 {
+			return fields[k].Val()
 		}
 		return history.Null
 	}
 	request := get("Request")
 	responses, ok := etcdList(get("Responses"))
 	if request.Kind() != history.KindObject || !ok {
-		return r.src.errorAt(at, "a watch of an etcd report needs a Request and a list of Responses")
+		return r.src.ErrorAt(at, "a watch of an etcd report needs a Request and a list of Responses")
 	}
 	// Refuse a request that sets any field but these, since the model would ignore its meaning.
 	why := unknownField("watch", request, "Key", "Revision", "WithPrefix", "WithProgressNotify", "WithPrevKV")
 	if why = cmp.Or(why, wrongEtcdField(request), wrongEtcdField(get("Responses"))); why != "" {
-		return r.src.errorAt(at, "%s", why)
+		return r.src.ErrorAt(at, "%s", why)
 	}
 	r.watchCount++
-	process := history.String(fmt.Sprintf("%s/watch-%d", filepath.Base(filepath.Dir(r.src.path)), r.watchCount))
+	process := history.String(fmt.Sprintf("%s/watch-%d", filepath.Base(filepath.Dir(r.src.Path)), r.watchCount))
 	now := int64(0)
 	for k, response := range responses {
 		time, ok := response.Get("Time").Int64()
@@ -84,17 +85,17 @@ func (r *etcdWatches) watch(fields []entry, at int) error {
 		}
 		now = max(now, time)
 		if k == 0 {
-			in := object(
+			in := ingest.Object(
 				"key", text(request.Get("Key")),
 				"prefix", history.Bool(request.Get("WithPrefix") == history.True),
 				"revision", number64(request.Get("Revision")))
-			r.ops.add(process, rawOp{F: "watch", In: in, Invoke: now, Return: now}, 0)
+			r.ops.Add(process, ingest.RawOp{F: "watch", In: in, Invoke: now, Return: now}, 0)
 		}
 		out, why := r.response(response)
 		if why != "" {
-			return r.src.errorAt(at, "response %d of this watch: %s", k+1, why)
+			return r.src.ErrorAt(at, "response %d of this watch: %s", k+1, why)
 		}
-		r.ops.add(process, rawOp{F: "events", Out: out, Invoke: now, Return: now}, 0)
+		r.ops.Add(process, ingest.RawOp{F: "events", Out: out, Invoke: now, Return: now}, 0)
 	}
 	return nil
 }
@@ -103,7 +104,7 @@ func (r *etcdWatches) watch(fields []entry, at int) error {
 func etcdList(v history.Value) ([]history.Value, bool) {
 	list, ok := v.Elems()
 	notObject := func(e history.Value) bool { return e.Kind() != history.KindObject }
-	return list, orNull(v) == history.Null || ok && !slices.ContainsFunc(list, notObject)
+	return list, ingest.OrNull(v) == history.Null || ok && !slices.ContainsFunc(list, notObject)
 }
 
 // response converts one response to the output of an operation "events", which is a list of changes. A progress
@@ -124,20 +125,22 @@ func (r *etcdWatches) response(v history.Value) (out history.Value, why string) 
 		case kind == "delete-operation":
 			fields = append(fields, "type", history.String("delete"))
 		default:
-			return out, "unknown type " + orNone(e.Get("Type").Text()) + " of an event; expected put-operation or " +
+			return out, "unknown type " + ingest.OrNone(e.Get("Type").Text()) +
+				" of an event; expected put-operation or " +
 				"delete-operation"
 		}
 		if r.hasIsCreate {
 			fields = append(fields, "create", history.Bool(e.Get("IsCreate") == history.True))
 		}
 		if prev := e.Get("PrevValue"); prev.Kind() == history.KindObject {
-			previous := object("revision", number64(prev.Get("ModRevision")), "value", etcdValue(prev.Get("Value")))
+			previous := ingest.Object("revision", number64(prev.Get("ModRevision")),
+				"value", etcdValue(prev.Get("Value")))
 			fields = append(fields, "prev", previous)
 		}
-		events[k] = object(fields...)
+		events[k] = ingest.Object(fields...)
 	}
 	if v.Get("IsProgressNotify") == history.True {
-		events = append(events, object("bookmark", number64(v.Get("Revision"))))
+		events = append(events, ingest.Object("bookmark", number64(v.Get("Revision"))))
 	}
 	return history.Array(events...), ""
 }

@@ -125,7 +125,7 @@ func TestForeignFormats(t *testing.T) {
 			if r.Format != c.format || h.Header.Model != c.model {
 				t.Errorf("format %s (%s) and model %q, want %s and %q", r.Format, r.Why, h.Header.Model, c.format, c.model)
 			}
-			if d := compare.Text(c.want, show(h)); d != "" {
+			if d := compare.Text(c.want, compare.Show(h)); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 			if err := history.Validate(h); err != nil {
@@ -142,7 +142,7 @@ func TestTables(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if d := compare.Text(c.want, show(h)); d != "" || r.Format != "table" {
+			if d := compare.Text(c.want, compare.Show(h)); d != "" || r.Format != "table" {
 				t.Errorf("%s; -want +got:\n%s", r.Format, d)
 			}
 			if err := history.Validate(h); err != nil {

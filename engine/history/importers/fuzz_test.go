@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/testkit/compare"
 )
 
@@ -51,7 +53,7 @@ func FuzzTable(f *testing.F) {
 	f.Add("process=p,in=v,out=v", lines("p,v", "1,[[:w 1 5] [:r 2 nil]]", "1,[]"))
 	f.Add("unit=s", "{:type :info}")
 	f.Fuzz(func(t *testing.T, mapping, text string) {
-		if _, err := MappingOf(Options{Map: mapping}); err != nil {
+		if _, err := table.MappingOf(Options{Map: mapping}); err != nil {
 			return
 		}
 		detour(t, text, Options{Map: mapping})
@@ -105,7 +107,7 @@ func detour(t *testing.T, text string, o Options) {
 		t.Fatalf("%v\n%s", err, want.String())
 	}
 	if err := WriteEDN(&edn, a); err != nil {
-		if slices.ContainsFunc(a.Records().Ops, func(op rawOp) bool { return op.F == "" }) {
+		if slices.ContainsFunc(a.Records().Ops, func(op ingest.RawOp) bool { return op.F == "" }) {
 			return
 		}
 		t.Fatal(err)
@@ -125,7 +127,7 @@ func detour(t *testing.T, text string, o Options) {
 // loadTwice loads a text; ok is false where it is refused, as it must be.
 func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 	h, r, err := load(text, o)
-	o = InPieces(o, 2, 0)
+	o = ingest.InPieces(o, 2, 0)
 	again, s, errAgain := load(text, o)
 	if (err == nil) != (errAgain == nil) || err != nil && err.Error() != errAgain.Error() {
 		t.Fatalf("%v, and then %v", err, errAgain)
@@ -160,7 +162,7 @@ func wantPlace(t *testing.T, data string, o Options, err error) {
 	if notText != nil || e.Line == 0 && noColumns {
 		return
 	}
-	if most := strings.Count(src.text, "\n") + 1; e.Line < 1 || e.Line > most {
+	if most := strings.Count(src.Text, "\n") + 1; e.Line < 1 || e.Line > most {
 		t.Fatalf("line %d of %d: %v", e.Line, most, err)
 	}
 }

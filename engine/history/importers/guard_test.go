@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -26,7 +27,7 @@ func (f *filler) Read(buffer []byte) (int, error) {
 }
 
 func TestBinaryFileIsRefusedAtItsFirstBytes(t *testing.T) {
-	random := make([]byte, SniffedBytes)
+	random := make([]byte, ingest.SniffedBytes)
 	rand.NewChaCha8([32]byte{}).Read(random)
 	for _, start := range []string{"SQLite format 3\x00", strings.ReplaceAll(string(random), "\x00", "a")} {
 		rest := &filler{with: '\n'}
@@ -48,7 +49,8 @@ func TestLongLineIsRefusedAtItsLimit(t *testing.T) {
 		"{\"rows\":[{\"f\":\"": 0,
 	} {
 		rest := &filler{with: 'a'}
-		text, _ := guardText("h", io.MultiReader(strings.NewReader(start), io.LimitReader(rest, history.MaxLine+2<<20)))
+		text, _ := ingest.GuardText("h", io.MultiReader(strings.NewReader(start),
+			io.LimitReader(rest, history.MaxLine+2<<20)))
 		_, err := io.Copy(io.Discard, text)
 		want := fmt.Sprintf("h:%d: the line is longer than %d bytes", wantLine, history.MaxLine)
 		isRefusedInTime := strings.HasPrefix(fmt.Sprint(err), want) && rest.read < history.MaxLine+1<<20
@@ -92,7 +94,7 @@ func TestRepeatedFieldOfAWideRowIsFound(t *testing.T) {
 
 func TestSkippedLineLosesItsPasswordBeforeItIsCut(t *testing.T) {
 	var r Report
-	r.skip(1, strings.Repeat(".", 100)+" pg://app:swordfish-and-chips@db")
+	r.Skip(1, strings.Repeat(".", 100)+" pg://app:swordfish-and-chips@db")
 	if got := r.SkippedFirst[0]; strings.Contains(got, "sword") {
 		t.Errorf("got %q", got)
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/formatrules"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
@@ -24,7 +26,7 @@ type FormatInfo struct {
 	read      reader
 }
 
-type reader func(*source, *Options, *Report) (*history.Raw, error)
+type reader func(*ingest.Source, *Options, *Report) (*history.Raw, error)
 
 func describe(name, doc string, read reader) FormatInfo {
 	return FormatInfo{Name: name, Doc: doc, Defaults: formatrules.Of(name), read: read}
@@ -49,9 +51,10 @@ func Formats() []FormatInfo {
 		describe("etcd-report", "an etcd robustness report: client-*/operations.json", byTimes(readEtcdReport)),
 		describe("chaos", "the JSON Lines of chaos (tipocket): action, proc, time, data", readChaos),
 		describe("s2", "the records of S2's verification: JSON Lines of Start and Finish", readS2),
-		describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output", readTurnpike),
-		describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads", readTurnpikeEvents),
-		describe("table", "CSV, JSON Lines or logfmt, with --map; Porcupine's []Operation as JSON", readTable),
+		describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output",
+			table.ReadTurnpike),
+		describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads", table.ReadTurnpikeEvents),
+		describe("table", "CSV, JSON Lines or logfmt, with --map; Porcupine's []Operation as JSON", table.Read),
 	}
 }
 
@@ -69,11 +72,11 @@ func findFormat(name string) (FormatInfo, bool) {
 }
 
 // checkOptions refuses option values that mean nothing. It returns the mapping, which may be empty.
-func checkOptions(o *Options) (*Mapping, error) {
+func checkOptions(o *Options) (*table.Mapping, error) {
 	if _, ok := findFormat(o.Format); o.Format != "" && !ok {
 		return nil, fmt.Errorf("unknown format %q; the formats are %s", o.Format, formatNames())
 	}
-	m, err := MappingOf(*o)
+	m, err := table.MappingOf(*o)
 	if err != nil {
 		return nil, err
 	}
@@ -107,14 +110,14 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	defer src.close()
+	defer src.Close()
 	name, why, err := p.tell(src, &o, m)
 	if err != nil {
 		return nil, nil, err
 	}
 	f, _ := findFormat(name)
-	src.format = name
-	m.prepare(src)
+	src.Format = name
+	m.Prepare(src)
 	r := &Report{Path: p.path, Format: name, Why: why, Defaults: f.Defaults, Order: f.Defaults.Order, Dropped: map[string]int{}}
 	remark.FileReading.Note(&r.Remarks, p.notices...)
 	if p.results != "" {
@@ -127,49 +130,49 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 		r.Order = history.ByTime
 	}
 	if o.Keyed == "yes" && fieldForKey[name] {
-		r.warn("--keyed yes is ignored: the format %s has a key field", name)
+		r.Warn("--keyed yes is ignored: the format %s has a key field", name)
 	}
 	if o.KeepsTable && m.HasColumns() {
-		r.Table = src.text
+		r.Table = src.Text
 	}
 	var h *history.Raw
 	switch {
-	case src.parts == nil && src.text == "":
+	case src.Parts == nil && src.Text == "":
 		h = &history.Raw{}
 		if o.Format == "" {
 			r.Why = "the file is empty"
 		}
-	case src.parts == nil && blank(src.text):
+	case src.Parts == nil && blank(src.Text):
 		// A line that a writer began and did not fill is no empty history.
-		return nil, nil, src.errorAt(0, "the file has only blank lines")
+		return nil, nil, src.ErrorAt(0, "the file has only blank lines")
 	default:
 		if h, err = f.read(src, &o, r); err != nil {
 			return nil, nil, err
 		}
 	}
-	if plainLines[name] && mayBeCutOff(src.text) {
+	if plainLines[name] && mayBeCutOff(src.Text) {
 		const what = "the last line has no line feed, so its end may be missing"
-		r.warnOfLeftOut(remark.LinesSkipped, what, []int32{src.line(len(src.text))})
+		r.WarnOfLeftOut(remark.LinesSkipped, what, []int32{src.Line(len(src.Text))})
 	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
-	src.renameOps(h)
-	h.Header.LiteralKeys = h.Header.LiteralKeys || m.hasLiteralKeys()
+	src.RenameOps(h)
+	h.Header.LiteralKeys = h.Header.LiteralKeys || m.HasLiteralKeys()
 	// The reader of tables has checked their keys already.
 	if o.StrictKeys && name != "table" && !h.Header.LiteralKeys {
-		if err := checkKeys(h, keyRules{refuse: h.Errorf}); err != nil {
+		if err := ingest.CheckKeys(h, ingest.KeyRules{Refuse: h.Errorf}); err != nil {
 			return nil, nil, err
 		}
 	}
-	if err := m.apply(src, h, r); err != nil {
+	if err := m.Apply(src, h, r); err != nil {
 		return nil, nil, err
 	}
 	history.Rebase(h)
-	if jepsenValues[name] && !src.exact { // an exact file has its own header
+	if ingest.JepsenValues[name] && !src.Exact { // an exact file has its own header
 		h.Header.Completions = "jepsen"
 	}
 	r.Timed = r.Timed && !h.Header.Untimed
-	r.count(h)
-	o.Transcript.add(src)
+	r.Count(h)
+	o.Transcript.Add(src)
 	return h, r, nil
 }
 
@@ -191,15 +194,15 @@ func mayBeCutOff(text string) bool {
 func blank(text string) bool { return strings.TrimSpace(text) == "" }
 
 // readNative hands the file to the strict reader of Pinyon's own format.
-func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	file := src.whole()
+func readNative(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	file := src.Whole()
 	rep.Timed = true
-	h, err := history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
+	h, err := history.ReadNativeAt(cmp.Or(src.Ctx, context.Background()), src.Path, file, file.Size())
 	if err != nil {
 		return nil, err
 	}
 	if !h.Header.OrderAssumed {
-		return h, refuseLineOrder(src, rep)
+		return h, ingest.RefuseLineOrder(src, rep)
 	}
 	if o.Order == "" {
 		rep.Order = history.ByLine
@@ -213,8 +216,8 @@ func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
 
 // byTimes is the reader of a format whose lines cannot be taken for the clock.
 func byTimes(read reader) reader {
-	return func(src *source, o *Options, rep *Report) (*history.Raw, error) {
-		if err := refuseLineOrder(src, rep); err != nil {
+	return func(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+		if err := ingest.RefuseLineOrder(src, rep); err != nil {
 			return nil, err
 		}
 		return read(src, o, rep)
@@ -242,4 +245,4 @@ func byTimes(read reader) reader {
 // It fails with an *history.Error on an operation without a name, on a line
 // order without lines, and where WriteNative cannot say that an output was not
 // recorded.
-func WriteEDN(w io.Writer, raw *history.Raw) error { return writeHistoryAsEDN(w, raw) }
+func WriteEDN(w io.Writer, raw *history.Raw) error { return ingest.WriteEDN(w, raw) }

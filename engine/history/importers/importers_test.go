@@ -9,45 +9,9 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/testkit/compare"
 )
-
-// show writes a history as the tests compare it: an operation a line.
-func show(h *history.Raw) string {
-	var b strings.Builder
-	for i := range h.Len() {
-		op := h.Op(i)
-		fmt.Fprintf(&b, "%s %s", h.ProcessName(i), op.F)
-		if op.Key != "" {
-			fmt.Fprintf(&b, " %s", op.Key)
-		}
-		fmt.Fprintf(&b, "(%s)", op.In.Text())
-		if op.Out != history.Absent {
-			fmt.Fprintf(&b, " = %s", op.Out.Text())
-		}
-		fmt.Fprintf(&b, " %s @%d", op.Outcome, op.Invoke)
-		if op.Outcome != history.Info {
-			fmt.Fprintf(&b, "..%d", op.Return)
-		}
-		if h.Origins[i].Refused {
-			b.WriteString(" refused")
-		}
-		if op.Error != "" {
-			fmt.Fprintf(&b, " error=%s", op.Error)
-		}
-		if op.Node != "" {
-			fmt.Fprintf(&b, " node=%s", op.Node)
-		}
-		for _, hint := range op.Hints {
-			fmt.Fprintf(&b, " %s=%s", hint.Name, hint.Value.Text())
-		}
-		b.WriteByte('\n')
-	}
-	for _, n := range h.Notes {
-		fmt.Fprintf(&b, "note %s @%d %s\n", n.Name, n.From, n.Detail.Text())
-	}
-	return b.String()
-}
 
 func lines(ls ...string) string { return strings.Join(ls, "\n") + "\n" }
 
@@ -170,7 +134,7 @@ func TestLoad(t *testing.T) {
 			if r.Format != c.format || h.Format != c.format {
 				t.Errorf("format %s (%s), want %s", r.Format, r.Why, c.format)
 			}
-			if d := compare.Text(c.want, show(h)); d != "" {
+			if d := compare.Text(c.want, compare.Show(h)); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 			if err := history.Validate(h); err != nil {
@@ -197,7 +161,7 @@ var refusals = []struct {
 	{"another key", lines(`{:type :invoke :process 0 :f :read :value [1 nil]}`, `{:type :ok :process 0 :f :read :value [2 5]}`),
 		"-:2: process 0 completes read of key 2, but invoked it on line 1 for key 1", Options{}},
 	{"keyed by demand", `{:type :invoke :process 0 :f :write :value 5}`,
-		"-:1: process 0 invokes write with 5, not with [key value]. " + KeyAdvice, Options{Keyed: "yes"}},
+		"-:1: process 0 invokes write with 5, not with [key value]. " + ingest.KeyAdvice, Options{Keyed: "yes"}},
 	{"no type", `{:process 0 :f :read}`, "-:1:1: an operation without :type", Options{}},
 	{"a type of the future", `{:process 0 :f :read :type :sleep}`, "-:1:22: unknown :type :sleep; expected invoke, ok, fail or info", Options{}},
 	{"a time that is no integer", `{:process 0 :f :read :type :invoke :time 1.5}`, "-:1:36: :time must be an integer, got 1.5", Options{}},

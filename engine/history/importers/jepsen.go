@@ -5,33 +5,34 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 // ednFile reads the events of an EDN file: a stream of maps, of tuples, or one
 // vector or list of either.
 type ednFile struct {
-	src     *source
-	r       *edn
+	src     *ingest.Source
+	r       *ingest.EDN
 	withKey bool
-	emit    func(*event) error
+	emit    func(*ingest.Event) error
 }
 
 // readEDN reads jepsen-edn, knossos and porcupine-kv, which differ in their
 // defaults and in what :key means.
-func readEDN(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	header, err := ownHeader(src, o, rep)
+func readEDN(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	header, err := ingest.OwnHeader(src, o, rep)
 	if err != nil {
 		return nil, err
 	}
-	h, err := buildStream(src, o, rep, func(emit func(*event) error) error {
-		f := &ednFile{src: src, r: newEDN(src.text), withKey: src.format == "porcupine-kv", emit: emit}
+	h, err := ingest.BuildStream(src, o, rep, func(emit func(*ingest.Event) error) error {
+		f := &ednFile{src: src, r: ingest.NewEDN(src.Text), withKey: src.Format == "porcupine-kv", emit: emit}
 		err := f.read()
 		if syntax, ok := errors.AsType[*history.SyntaxError](err); ok { // it has an offset, but no line and column
-			return src.errorAt(syntax.Offset, "%s", syntax.Msg)
+			return src.ErrorAt(syntax.Offset, "%s", syntax.Msg)
 		}
 		return err
 	})
-	if err == nil && src.exact {
+	if err == nil && src.Exact {
 		h.Header = header
 	}
 	return h, err
@@ -42,8 +43,8 @@ func (f *ednFile) read() error {
 		return err
 	}
 	if closing := f.container(); closing != 0 {
-		unclosed := f.r.fail(f.r.at, "unclosed %q", f.src.text[f.r.at])
-		f.r.at++
+		unclosed := f.r.Fail(f.r.At, "unclosed %q", f.src.Text[f.r.At])
+		f.r.At++
 		return f.forms(closing, unclosed)
 	}
 	return f.forms(0, nil)
@@ -52,26 +53,26 @@ func (f *ednFile) read() error {
 // next moves to the next form, or to the end of the file.
 func (f *ednFile) next() (err error) {
 	for {
-		if f.r.at, err = f.src.slide(f.r.at); err != nil {
+		if f.r.At, err = f.src.Slide(f.r.At); err != nil {
 			return err
 		}
-		f.r.s = f.src.text
-		if err := f.r.skip(0); err != nil || !f.end() || !f.src.hasMoreText() {
+		f.r.S = f.src.Text
+		if err := f.r.Skip(0); err != nil || !f.end() || !f.src.HasMoreText() {
 			return err
 		}
 	}
 }
 
-func (f *ednFile) end() bool { return f.r.at >= len(f.src.text) }
+func (f *ednFile) end() bool { return f.r.At >= len(f.src.Text) }
 
 // container returns the closing byte of the vector or list of operations that
 // opens here, 0 when a map or a tuple does.
 func (f *ednFile) container() byte {
-	closing := map[byte]byte{'[': ']', '(': ')'}[f.src.text[f.r.at]]
+	closing := map[byte]byte{'[': ']', '(': ')'}[f.src.Text[f.r.At]]
 	inner := *f.r
-	inner.at++
-	if closing == 0 || inner.skip(0) != nil || inner.at >= len(inner.s) ||
-		strings.IndexByte("{[(#", inner.s[inner.at]) >= 0 || inner.s[inner.at] == closing {
+	inner.At++
+	if closing == 0 || inner.Skip(0) != nil || inner.At >= len(inner.S) ||
+		strings.IndexByte("{[(#", inner.S[inner.At]) >= 0 || inner.S[inner.At] == closing {
 		return closing
 	}
 	return 0
@@ -80,9 +81,9 @@ func (f *ednFile) container() byte {
 // forms reads operations up to the closing byte of their container, 0 if there is
 // none. It returns atEnd if the file ends first.
 func (f *ednFile) forms(closing byte, atEnd error) (err error) {
-	var ev event
+	var ev ingest.Event
 	for n := int32(0); ; n++ {
-		if err := f.src.interrupted(n); err != nil {
+		if err := f.src.Interrupted(n); err != nil {
 			return err
 		}
 		if err := f.next(); err != nil {
@@ -91,14 +92,14 @@ func (f *ednFile) forms(closing byte, atEnd error) (err error) {
 		switch {
 		case f.end():
 			return atEnd
-		case closing != 0 && f.src.text[f.r.at] == closing:
-			f.r.at++
+		case closing != 0 && f.src.Text[f.r.At] == closing:
+			f.r.At++
 			if err := f.next(); err != nil || f.end() {
 				return err
 			}
-			return f.r.fail(f.r.at, "unexpected %s after the end of the history", f.r.near())
+			return f.r.Fail(f.r.At, "unexpected %s after the end of the history", f.r.Near())
 		}
-		if ev = (event{line: f.src.line(f.r.at)}); !f.r.plainEvent(&ev) {
+		if ev = (ingest.Event{Line: f.src.Line(f.r.At)}); !f.r.PlainEvent(&ev) {
 			ev, err = f.form()
 		}
 		if err == nil && f.withKey {
@@ -115,70 +116,70 @@ func (f *ednFile) forms(closing byte, atEnd error) (err error) {
 
 // form reads one operation: a map, a tagged map such as #jepsen.history.Op,
 // or a tuple.
-func (f *ednFile) form() (event, error) {
-	start := f.r.at
-	c := f.src.text[f.r.at]
-	if c == '#' && !strings.HasPrefix(f.src.text[f.r.at:], "#{") {
-		if _, err := f.r.tag(); err != nil {
-			return event{}, err
+func (f *ednFile) form() (ingest.Event, error) {
+	start := f.r.At
+	c := f.src.Text[f.r.At]
+	if c == '#' && !strings.HasPrefix(f.src.Text[f.r.At:], "#{") {
+		if _, err := f.r.Tag(); err != nil {
+			return ingest.Event{}, err
 		}
-		if err := f.r.skip(0); err != nil {
-			return event{}, err
+		if err := f.r.Skip(0); err != nil {
+			return ingest.Event{}, err
 		}
 		c = 0
 		if !f.end() {
-			c = f.src.text[f.r.at]
+			c = f.src.Text[f.r.At]
 		}
 	}
 	switch c {
 	case '{':
-		es, err := f.r.entries()
+		es, err := f.r.Entries()
 		if err != nil {
-			return event{}, err
+			return ingest.Event{}, err
 		}
-		return newEvent(f.src, es, start, f.withKey)
+		return ingest.NewEvent(f.src, es, start, f.withKey)
 	case '[', '(':
-		v, err := f.r.value(0)
+		v, err := f.r.Value(0)
 		if err != nil {
-			return event{}, err
+			return ingest.Event{}, err
 		}
 		return f.tuple(v, start)
 	}
-	return event{}, f.r.fail(f.r.at, "expected an operation (a map), got %s", f.r.near())
+	return ingest.Event{}, f.r.Fail(f.r.At, "expected an operation (a map), got %s", f.r.Near())
 }
 
 // tuple reads [process type f value error], the last two of which may be
 // missing: what the columns of history.txt hold.
-func (f *ednFile) tuple(v history.Value, start int) (event, error) {
+func (f *ednFile) tuple(v history.Value, start int) (ingest.Event, error) {
 	elems, _ := v.Elems()
 	keys := [...]string{"process", "type", "f", "value", "error"}
 	if len(elems) < 3 || len(elems) > len(keys) {
-		return event{}, f.r.fail(start, "expected a tuple [process type f value], optionally followed by an error; got %d elements", len(elems))
+		return ingest.Event{}, f.r.Fail(start, "expected a tuple [process type f value], optionally followed by an error; got %d elements", len(elems))
 	}
-	var es []entry
+	var es []ingest.Entry
 	for i, e := range elems {
-		es = append(es, entry{key: keys[i], value: e, literal: e.Literal(), src: ednText(e), at: start})
+		es = append(es, ingest.Entry{Key: keys[i], Value: e, Literal: e.Literal(), Src: ingest.EDNText(e), At: start})
 	}
-	return newEvent(f.src, es, start, false)
+	return ingest.NewEvent(f.src, es, start, false)
 }
 
 // checkKV holds an event to the grammar of Porcupine's key-value logs.
-func checkKV(src *source, ev *event) error {
+func checkKV(src *ingest.Source, ev *ingest.Event) error {
 	switch {
-	case ev.f != "get" && ev.f != "put" && ev.f != "append":
-		return src.errorOn(ev.line, "unknown operation %q in a key-value log; expected get, put or append", ev.f)
-	case ev.key().Kind() != history.KindString:
-		return src.errorOn(ev.line, "%s needs a :key that is a string", ev.f)
+	case ev.F != "get" && ev.F != "put" && ev.F != "append":
+		return src.ErrorOn(ev.Line, "unknown operation %q in a key-value log; expected get, put or append", ev.F)
+	case ev.Key().Kind() != history.KindString:
+		return src.ErrorOn(ev.Line, "%s needs a :key that is a string", ev.F)
 	}
 	return nil
 }
 
 // readElleJSON reads elle-cli's JSON: an array of operations, or one a line.
-func readElleJSON(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	return buildStream(src, o, rep, func(emit func(*event) error) error {
-		var ev event
-		return src.objects(func(es []entry, at int) (err error) {
-			if ev, err = newEvent(src, es, at, false); err != nil {
+func readElleJSON(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	return ingest.BuildStream(src, o, rep, func(emit func(*ingest.Event) error) error {
+		var ev ingest.Event
+		return src.Objects(func(es []ingest.Entry, at int) (err error) {
+			if ev, err = ingest.NewEvent(src, es, at, false); err != nil {
 				return err
 			}
 			return emit(&ev)

@@ -3,6 +3,9 @@ package importers
 import (
 	"strings"
 	"testing"
+
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/internal/testkit/compare"
 )
 
 // The wanted errors leave out the words of package jsontext, which may change.
@@ -23,7 +26,7 @@ func TestMalformedJSONIsLocated(t *testing.T) {
 		{"[" + event + "\n", "-:2:1: ", "expected ',' or ']' in the list of operations"},
 		{"[" + event + "]\n" + event, "-:2:1: ", "unexpected text after the end of the history"},
 		// A crash can leave zeros in a file. They are not its end.
-		{strings.Repeat(" ", SniffedBytes) + event + "\n\x00" + event, "-:2:1: ", "expected a JSON object"},
+		{strings.Repeat(" ", ingest.SniffedBytes) + event + "\n\x00" + event, "-:2:1: ", "expected a JSON object"},
 	} {
 		_, _, err := load(c.text, Options{Format: "elle-json"})
 		if err == nil || !strings.HasPrefix(err.Error(), c.start) || !strings.HasSuffix(err.Error(), c.end) {
@@ -36,7 +39,7 @@ func TestMalformedJSONIsLocated(t *testing.T) {
 func TestJSONAfterALineOfText(t *testing.T) {
 	const log = "started\n" + `{"\u006fp":"write","v":1,"s":2,"e":3}` + "\ntrue, so far\n"
 	options := Options{Map: "f=op,in=v,out=v,invoke=s,return=e,skip="}
-	if h, report, err := load(log, options); err != nil || !strings.Contains(show(h), "write(1) ok @2..3") || report.Skipped != 2 {
+	if h, report, err := load(log, options); err != nil || !strings.Contains(compare.Show(h), "write(1) ok @2..3") || report.Skipped != 2 {
 		t.Errorf("got %+v, %v; want one write and two skipped lines", report, err)
 	}
 	_, _, err := load(log+`{"v":1,"v":2}`, options)

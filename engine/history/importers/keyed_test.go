@@ -3,6 +3,9 @@ package importers
 import (
 	"strings"
 	"testing"
+
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/internal/testkit/compare"
 )
 
 // keyings are calls and answers as tuples [process type f value], and what
@@ -32,7 +35,7 @@ var keyings = []struct{ name, text, want string }{
 		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: pass --keyed no"},
 	{"a cas with its key in the same list", "[1 :invoke :read [3 nil]]\n[2 :invoke :cas [3 5 6]]",
 		"-:2: read [3 nil] looks like [key value], but cas [3 5 6] (line 2) does not: pass --keyed no if no value " +
-			"has a key. " + KeyAdvice},
+			"has a key. " + ingest.KeyAdvice},
 	{"what the nemesis does", "[1 :invoke :read [3 nil]] [:nemesis :info :kill nil]", "keyed"},
 }
 
@@ -73,13 +76,14 @@ func TestVersionsOfValuesAreHints(t *testing.T) {
 			t.Errorf("%v\n%s", err, text)
 			continue
 		}
-		if got := show(h); got != c.want || len(r.Remarks) != 1 || !strings.Contains(r.Remarks[0].Text, "versions") {
+		if got := compare.Show(h); got != c.want || len(r.Remarks) != 1 ||
+			!strings.Contains(r.Remarks[0].Text, "versions") {
 			t.Errorf("got\n%s\nwant\n%s\n%v", got, c.want, r.Remarks)
 		}
 	}
 	// Lists that only begin like that stay as they are.
 	h, _, err := load("[0 :invoke :write [nil 2]]\n[0 :ok :write [nil 2]]\n[1 :invoke :read nil]\n[1 :ok :read [nil 2]]", Options{})
-	if want := "0 write([null,2]) ok @0..1\n1 read() = [null,2] ok @2..3\n"; err != nil || show(h) != want {
+	if want := "0 write([null,2]) ok @0..1\n1 read() = [null,2] ok @2..3\n"; err != nil || compare.Show(h) != want {
 		t.Errorf("%v, want\n%s", err, want)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/remark"
 )
 
@@ -24,7 +25,7 @@ func cutLog(text string) logLine {
 	var l logLine
 	prevFrom, prevTo := 0, -1
 	for at := 0; ; {
-		from, to := word(text, at)
+		from, to := ingest.WordAt(text, at)
 		if from == to {
 			return l
 		}
@@ -35,7 +36,7 @@ func cutLog(text string) logLine {
 			continue
 		}
 		l.op, l.kind = true, t[1:]
-		fFrom, _ := word(text, to)
+		fFrom, _ := ingest.WordAt(text, to)
 		l.columns = (prevTo < 0 || strings.Contains(text[prevTo:from], "\t")) && strings.Contains(text[to:fFrom], "\t")
 		fTo := l.endOfName(text, fFrom)
 		if prevTo < 0 || fFrom == fTo {
@@ -52,13 +53,13 @@ func cutLog(text string) logLine {
 // nemesis for one role has vectors for names, as [:db :kill].
 func (l *logLine) endOfName(text string, from int) int {
 	if from < len(text) && text[from] == '[' {
-		r := newEDN(text)
-		r.at = from
-		if _, err := r.value(0); err == nil {
-			return r.at
+		r := ingest.NewEDN(text)
+		r.At = from
+		if _, err := r.Value(0); err == nil {
+			return r.At
 		}
 	}
-	_, to := word(text, from)
+	_, to := ingest.WordAt(text, from)
 	return to
 }
 
@@ -75,42 +76,43 @@ func (l *logLine) isOp() bool {
 }
 
 func processName(t string) bool {
-	return t != "" && (isDigit(t[0]) || t[0] == '-' && len(t) > 1 && isDigit(t[1]) || t[0] == ':' && len(t) > 1)
+	return t != "" && (ingest.IsDigit(t[0]) || t[0] == '-' && len(t) > 1 && ingest.IsDigit(t[1]) ||
+		t[0] == ':' && len(t) > 1)
 }
 
 // readLog reads jepsen-txt, jepsen-log and etcd-log.
-func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	var events eventList
+func readLog(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	var events ingest.EventList
 	var skipped []int32
-	err := src.lines(func(text string, line int32, at int) error {
+	err := src.Lines(func(text string, line int32, at int) error {
 		l := cutLog(text)
 		if !l.isOp() {
 			if strings.TrimSpace(text) != "" {
-				rep.skip(line, text)
+				rep.Skip(line, text)
 				skipped = append(skipped, line)
 			}
 			return nil
 		}
 		ev, err := l.event(src, line)
-		if err == nil && src.format == "etcd-log" {
+		if err == nil && src.Format == "etcd-log" {
 			err = checkEtcd(src, &ev, &l)
 		}
-		events.add(ev)
+		events.Add(ev)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	b := newBuilder(src, &events, o, rep)
-	b.supplyCalls()
-	h, err := b.finish()
+	b := ingest.NewBuilder(src, &events, o, rep)
+	b.SupplyCalls()
+	h, err := b.Finish()
 	if err != nil {
 		return nil, err
 	}
-	if src.format == "jepsen-txt" { // Jepsen writes nothing but operations into history.txt
-		rep.warnOfLeftOut(remark.LinesSkipped, "text without :invoke, :ok, :fail or :info is left out", skipped)
+	if src.Format == "jepsen-txt" { // Jepsen writes nothing but operations into history.txt
+		rep.WarnOfLeftOut(remark.LinesSkipped, "text without :invoke, :ok, :fail or :info is left out", skipped)
 	} else {
-		rep.warnOfLeftOut(remark.LinesSkipped, "a call has no completion, and text after it is left out", afterOpenCall(h, skipped))
+		rep.WarnOfLeftOut(remark.LinesSkipped, "a call has no completion, and text after it is left out", afterOpenCall(h, skipped))
 	}
 	return h, nil
 }
@@ -129,30 +131,30 @@ func afterOpenCall(h *history.Raw, lines []int32) (after []int32) {
 }
 
 // event reads the columns of an operation.
-func (l *logLine) event(src *source, line int32) (event, error) {
-	ev := event{line: line, kind: kinds[l.kind]}
+func (l *logLine) event(src *ingest.Source, line int32) (ingest.Event, error) {
+	ev := ingest.Event{Line: line, Kind: ingest.Kinds[l.kind]}
 	lacksResult := l.kind == "ok" && strings.TrimSpace(l.rest) == "" // Jepsen writes nil if there is no result
 	if !l.complete || lacksResult {
-		return ev, src.errorOn(line, "an operation needs the columns process, type, f and value")
+		return ev, src.ErrorOn(line, "an operation needs the columns process, type, f and value")
 	}
 	if cutLog(l.rest).columns {
-		return ev, src.errorOn(line, "the line has two events; put each on a line of its own")
+		return ev, src.ErrorOn(line, "the line has two events; put each on a line of its own")
 	}
-	process, err := parseEDNLiteral(l.process)
-	ev.process = process.Value()
+	process, err := ingest.ParseEDNLiteral(l.process)
+	ev.Process = process.Value()
 	if err != nil || !processName(l.process) {
-		return ev, src.errorOn(line, "%q is not a process: expected a number or a keyword before :%s", l.process, l.kind)
+		return ev, src.ErrorOn(line, "%q is not a process: expected a number or a keyword before :%s", l.process, l.kind)
 	}
-	f, err := parseEDNLiteral(l.f)
+	f, err := ingest.ParseEDNLiteral(l.f)
 	if k := f.Kind(); err != nil || k != history.KindKeyword && k != history.KindString && k != history.KindArray && f != history.NullLiteral {
-		return ev, src.errorOn(line, "%q is not an operation name: expected a keyword after :%s", l.f, l.kind)
+		return ev, src.ErrorOn(line, "%q is not an operation name: expected a keyword after :%s", l.f, l.kind)
 	}
 	cursor := f.Cursor()
 	name, isName := cursor.Name()
 	if !isName {
-		name = fName(f.Value())
+		name = ingest.FName(f.Value())
 	}
-	ev.f = name
+	ev.F = name
 	l.value(src, &ev)
 	return ev, nil
 }
@@ -174,14 +176,14 @@ func (l *logLine) cutValue(rest string) logColumns {
 		c.valueText, c.errorText, _ = strings.Cut(rest, "\t")
 		c.valueText = strings.TrimSpace(c.valueText)
 		if c.valueText != "" {
-			c.value, c.malformed = parseEDNLiteral(c.valueText)
+			c.value, c.malformed = ingest.ParseEDNLiteral(c.valueText)
 		}
 	} else if rest != "" {
-		r := newEDN(rest)
-		c.value, c.malformed = r.literal(0)
+		r := ingest.NewEDN(rest)
+		c.value, c.malformed = r.Literal(0)
 		if c.malformed == nil {
-			c.valueText = rest[:r.at]
-			c.errorText = rest[r.at:]
+			c.valueText = rest[:r.At]
+			c.errorText = rest[r.At:]
 		}
 	}
 	c.errorText = strings.TrimSpace(c.errorText)
@@ -191,7 +193,7 @@ func (l *logLine) cutValue(rest string) logColumns {
 // cutColumns finds the value, the error and the hint of a line. The hint may stand before or after the error.
 func (l *logLine) cutColumns() logColumns {
 	rest := strings.TrimSpace(l.rest)
-	if before, hint, found := cutFinalHint(rest); found {
+	if before, hint, found := ingest.CutFinalHint(rest); found {
 		// If the value is incomplete without the hint, then the hint was a part of the value.
 		if c := l.cutValue(before); c.malformed == nil {
 			c.hint = hint
@@ -199,27 +201,27 @@ func (l *logLine) cutColumns() logColumns {
 		}
 	}
 	c := l.cutValue(rest)
-	c.hint, c.errorText, _ = cutInitialHint(c.errorText)
+	c.hint, c.errorText, _ = ingest.CutInitialHint(c.errorText)
 	return c
 }
 
 // value gives ev the value, the error and the hint of the line. A value that cannot be read is kept as text for
 // notes, and is an error for clients.
-func (l *logLine) value(src *source, ev *event) {
+func (l *logLine) value(src *ingest.Source, ev *ingest.Event) {
 	c := l.cutColumns()
-	ev.value = c.value
+	ev.Value = c.value
 	if c.errorText != "" {
-		ev.say().err = c.errorText
+		ev.Say().Err = c.errorText
 	}
 	if c.hint != history.Absent {
-		ev.also(logHintName, c.hint)
+		ev.Also(ingest.LogHintName, c.hint)
 	}
 	if c.malformed != nil {
-		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s",
-			ev.who(), c.valueText, ev.f, c.malformed)
-		ev.value = ""
+		ev.Rare().Malformed = src.ErrorOn(ev.Line, "%s: the value %q of %s cannot be read: %s",
+			ev.Who(), c.valueText, ev.F, c.malformed)
+		ev.Value = ""
 		if utf8.ValidString(c.valueText) {
-			ev.value = history.String(c.valueText).Literal()
+			ev.Value = history.String(c.valueText).Literal()
 		}
 	}
 }
@@ -228,35 +230,35 @@ func (l *logLine) value(src *source, ev *event) {
 const etcdPrefix = "INFO  jepsen.util - "
 
 // checkEtcd holds a client's event to the grammar of the etcd logs.
-func checkEtcd(src *source, ev *event, l *logLine) error {
-	if !isDigit(l.process[0]) {
+func checkEtcd(src *ingest.Source, ev *ingest.Event, l *logLine) error {
+	if !ingest.IsDigit(l.process[0]) {
 		return nil // the nemesis of the unedited logs
 	}
-	if err := ev.seldom().malformed; err != nil {
+	if err := ev.Seldom().Malformed; err != nil {
 		return err
 	}
 	if !etcdEvent(ev, l) {
-		return src.errorOn(ev.line, "process %s: not in the grammar of the etcd logs: %s :%s %s", l.process, ev.kind, ev.f, src.written(ev.value))
+		return src.ErrorOn(ev.Line, "process %s: not in the grammar of the etcd logs: %s :%s %s", l.process, ev.Kind, ev.F, src.Written(ev.Value))
 	}
 	return nil
 }
 
-func etcdEvent(ev *event, l *logLine) bool {
-	if l.prefix != etcdPrefix || ev.error() != "" {
+func etcdEvent(ev *ingest.Event, l *logLine) bool {
+	if l.prefix != etcdPrefix || ev.ErrorText() != "" {
 		return false
 	}
-	timedOut := ev.value.Value() == history.Keyword("timed-out")
-	scalar := ev.value.Kind() == history.KindInt
-	p := split(ev.value)
-	pair := ev.value.Kind() == history.KindArray && p.key.Kind() == history.KindInt && p.value.Kind() == history.KindInt
-	switch ev.f {
+	timedOut := ev.Value.Value() == history.Keyword("timed-out")
+	scalar := ev.Value.Kind() == history.KindInt
+	p := ingest.Split(ev.Value)
+	pair := ev.Value.Kind() == history.KindArray && p.Key.Kind() == history.KindInt && p.Value.Kind() == history.KindInt
+	switch ev.F {
 	case "read":
-		return ev.kind == evInvoke && ev.value == history.NullLiteral || ev.kind == evOK && (ev.value == history.NullLiteral || scalar) ||
-			(ev.kind == evFail || ev.kind == evInfo) && timedOut
+		return ev.Kind == ingest.EvInvoke && ev.Value == history.NullLiteral || ev.Kind == ingest.EvOK && (ev.Value == history.NullLiteral || scalar) ||
+			(ev.Kind == ingest.EvFail || ev.Kind == ingest.EvInfo) && timedOut
 	case "write":
-		return (ev.kind == evInvoke || ev.kind == evOK) && scalar || ev.kind == evInfo && timedOut
+		return (ev.Kind == ingest.EvInvoke || ev.Kind == ingest.EvOK) && scalar || ev.Kind == ingest.EvInfo && timedOut
 	case "cas":
-		return ev.kind != evInfo && pair || ev.kind == evInfo && timedOut
+		return ev.Kind != ingest.EvInfo && pair || ev.Kind == ingest.EvInfo && timedOut
 	}
 	return false
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 // jepsenOp returns the call and the completion of an operation, each as a line of EDN.
@@ -31,12 +32,12 @@ func TestMonotonicBecomesTransactions(t *testing.T) {
 		`0 read([["r",4,null]]) info @11`,
 		`note start @2 null`)
 	// The first of the small batches does not show the workload yet.
-	for _, o := range []Options{{}, {batch: 2}, {Model: "txn-counter"}} {
+	for _, o := range []Options{{}, {Batch: 2}, {Model: "txn-counter"}} {
 		h, _, err := load(text, o)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := show(h); got != want {
+		if got := compare.Show(h); got != want {
 			t.Errorf("with %+v, got\n%swant\n%s", o, got, want)
 		}
 		if h.Header.Model != "txn-counter" || h.Header.Initial != history.Int(-1) {
@@ -57,7 +58,7 @@ func TestMonotonicInJSON(t *testing.T) {
 	want := lines(
 		`0 inc([["r",2,null],["add",2,1]]) = [["r",2,-1],["add",2,1]] ok @0..1`,
 		`0 read([["r",2,null]]) = [["r",2,0]] ok @2..3`)
-	if got := show(h); got != want {
+	if got := compare.Show(h); got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
@@ -72,14 +73,14 @@ func TestOtherIncrementsAreNotMonotonic(t *testing.T) {
 		"counters by key":   {text: jepsenOp(0, "inc", "[0 1]", "ok", "[0 1]") + jepsenOp(0, "read", "[0 nil]", "ok", "[0 1]")},
 		"wrapped results":   {text: jepsenOp(0, "inc", "1", "ok", "{:n 1}") + jepsenOp(0, "read", "{:n nil}", "ok", "{:n 1}")},
 		"reads of balances": {text: jepsenOp(0, "read", "nil", "ok", "{0 5, 1 5}")},
-		"a later write":     {text: monotonic + jepsenOp(0, "write", "{0 1}", "ok", "{0 1}"), options: Options{batch: 2}},
+		"a later write":     {text: monotonic + jepsenOp(0, "write", "{0 1}", "ok", "{0 1}"), options: Options{Batch: 2}},
 		"another model":     {text: monotonic, options: Options{Model: "kv"}},
 	} {
 		h, _, err := load(c.text, c.options)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
-		} else if h.Header.Model != "" || strings.Contains(show(h), `["r",`) {
-			t.Errorf("%s: read as transactions:\n%s", name, show(h))
+		} else if h.Header.Model != "" || strings.Contains(compare.Show(h), `["r",`) {
+			t.Errorf("%s: read as transactions:\n%s", name, compare.Show(h))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/opname"
 )
 
@@ -53,11 +54,11 @@ var pqueueMethods = map[string]string{"insert": "insert", "poll": "poll", "peek"
 // Those tools sort events so that a return comes before a call of the same
 // instant, which is why ties precede here.
 type objectLog struct {
-	src     *source
+	src     *ingest.Source
 	model   string
 	methods map[string]string
 	added   map[string]bool // names of nothing that are values here
-	x       *intervals
+	x       *ingest.Intervals
 	words   []string // of the line at hand
 }
 
@@ -71,18 +72,18 @@ func logHeader(line string) string {
 	return name
 }
 
-func readObjectLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	l := &objectLog{src: src, added: map[string]bool{}, x: newIntervals(src)}
-	if err := src.lines(l.scan); err != nil {
+func readObjectLog(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
+	l := &objectLog{src: src, added: map[string]bool{}, x: ingest.NewIntervals(src)}
+	if err := src.Lines(l.scan); err != nil {
 		return nil, err
 	}
 	if l.model == "" {
-		return nil, src.errorOn(1, "missing object line; expected # stack, # queue, # deque, # pqueue, # set, # rmw or # semaphore")
+		return nil, src.ErrorOn(1, "missing object line; expected # stack, # queue, # deque, # pqueue, # set, # rmw or # semaphore")
 	}
-	if err := src.lines(l.line); err != nil {
+	if err := src.Lines(l.line); err != nil {
 		return nil, err
 	}
-	h, err := l.x.finish(o, rep)
+	h, err := l.x.Finish(o, rep)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func (l *objectLog) scan(text string, line int32, _ int) error {
 			return nil // a comment
 		}
 		if l.model != "" && l.model != logObjects[name].model {
-			return l.src.errorOn(line, "a second object %q", name)
+			return l.src.ErrorOn(line, "a second object %q", name)
 		}
 		l.model, l.methods = logObjects[name].model, logObjects[name].methods
 		return nil
@@ -157,19 +158,19 @@ func (l *objectLog) line(text string, line int32, _ int) error {
 		return nil
 	}
 	if !utf8.ValidString(text) {
-		return l.src.errorOn(line, "the line is not valid UTF-8")
+		return l.src.ErrorOn(line, "the line is not valid UTF-8")
 	}
 	row, ok := l.cutLogRow(text)
 	if !ok {
-		return l.src.errorOn(line, "expected [process] start end method values, or [process] method values start end, got %q", orNone(text))
+		return l.src.ErrorOn(line, "expected [process] start end method values, or [process] method values start end, got %q", ingest.OrNone(text))
 	}
 	process := history.Absent
 	if row.process != "" {
 		process, _ = signed(row.process)
 	}
-	op := rawOp{F: l.methods[row.method]}
+	op := ingest.RawOp{F: l.methods[row.method]}
 	if op.F == "" {
-		return l.src.errorOn(line, "unknown method %q of a %s", row.method, l.model)
+		return l.src.ErrorOn(line, "unknown method %q of a %s", row.method, l.model)
 	}
 	start, _ := signed(row.start)
 	end, _ := signed(row.end)
@@ -177,17 +178,17 @@ func (l *objectLog) line(text string, line int32, _ int) error {
 	op.Invoke, okStart = start.Int64()
 	op.Return, okEnd = end.Int64()
 	if !okStart || !okEnd {
-		return l.src.errorOn(line, "start %q and end %q must be 64-bit integers", row.start, row.end)
+		return l.src.ErrorOn(line, "start %q and end %q must be 64-bit integers", row.start, row.end)
 	}
 	if !l.values(&op, &row) {
-		return l.src.errorOn(line, "%s has the wrong values: %q", row.method, strings.Join(row.values, " "))
+		return l.src.ErrorOn(line, "%s has the wrong values: %q", row.method, strings.Join(row.values, " "))
 	}
-	l.x.add(process, op, line)
+	l.x.Add(process, op, line)
 	return nil
 }
 
 // values sets input and output from the values of a row.
-func (l *objectLog) values(op *rawOp, row *logRow) bool {
+func (l *objectLog) values(op *ingest.RawOp, row *logRow) bool {
 	n := len(row.values)
 	switch {
 	case l.methods["incr"] != "":
@@ -221,7 +222,7 @@ func (l *objectLog) values(op *rawOp, row *logRow) bool {
 
 // permits sets input and output of a semaphore's operation, whose one value is 1
 // where it succeeded. Raising a semaphore cannot fail.
-func (l *objectLog) permits(op *rawOp, values []string) bool {
+func (l *objectLog) permits(op *ingest.RawOp, values []string) bool {
 	ok := len(values) == 1 && (values[0] == "1" || values[0] == "0" && op.F == "dequeue")
 	switch {
 	case op.F == "enqueue":

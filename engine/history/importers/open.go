@@ -6,10 +6,13 @@ import (
 	"errors"
 	"os"
 	"unicode/utf8"
+
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 )
 
 // open reads the file at path, or stdin, unpacks it, and has its text in UTF-8.
-func open(path string, o *Options) (*source, error) {
+func open(path string, o *Options) (*ingest.Source, error) {
 	text, err := readAll(path, o)
 	if err != nil {
 		return nil, err
@@ -18,11 +21,11 @@ func open(path string, o *Options) (*source, error) {
 	if err != nil {
 		return nil, err
 	}
-	if text, err = decodeText(path, text); err != nil {
+	if text, err = ingest.DecodeText(path, text); err != nil {
 		return nil, err
 	}
-	src := newSource(path, text, o)
-	src.member = member
+	src := ingest.NewSource(path, text, o)
+	src.Member = member
 	return src, nil
 }
 
@@ -48,49 +51,49 @@ func readAll(path string, o *Options) (string, error) {
 	} else if r == nil {
 		return "", errors.New("no standard input to read")
 	}
-	return readSized(path, r, size, o)
+	return ingest.ReadSized(path, r, size, o)
 }
 
 // openWindow returns a source with the first window of a large, uncompressed file in the native format or in EDN.
 // For any other file, and on any error, it returns nil. The caller then reads the whole file, and reports the
 // error.
-func (p *place) openWindow(o *Options, m *Mapping) *source {
+func (p *place) openWindow(o *Options, m *table.Mapping) *ingest.Source {
 	// Standard input and a reader that the caller supplies (Content) cannot be read at an offset. A table, which
 	// has a mapping (Map), is always read whole, and so is a file whose text is to be kept.
 	if p.path == "-" || o.Content != nil || m.HasColumns() || o.Transcript != nil {
 		return nil
 	}
-	src := newWindow(p.path, o)
+	src := ingest.NewWindow(p.path, o)
 	if src == nil {
 		return nil
 	}
 	// Offsets in the file are offsets in the text only if decoding changes nothing.
-	decoded, _ := decodeText(p.path, src.text)
-	if !blank(decoded) && decoded == src.text && utf8.ValidString(decoded) {
+	decoded, _ := ingest.DecodeText(p.path, src.Text)
+	if !blank(decoded) && decoded == src.Text && utf8.ValidString(decoded) {
 		// tell detects the format. The three besides native are written in EDN.
 		name, _, err := p.tell(src, o, m)
 		if err == nil && (name == "native" || name == "jepsen-edn" || name == "knossos" || name == "porcupine-kv") {
 			return src
 		}
 	}
-	src.close()
+	src.Close()
 	return nil
 }
 
 // ReadSample opens the file at path as Load does, and passes it to [table.ReadSample].
-func ReadSample(path string, o Options) (*Sample, error) {
+func ReadSample(path string, o Options) (*table.Sample, error) {
 	src, err := open(path, &o)
 	if err != nil {
 		return nil, err
 	}
-	return sampleOf(src, o)
+	return table.ReadSample(src, o)
 }
 
 // EachCell opens the file at path as Load does, and passes it to [table.EachCell].
-func EachCell(path string, o Options, visit func(Cell)) error {
+func EachCell(path string, o Options, visit func(table.Cell)) error {
 	src, err := open(path, &o)
 	if err != nil {
 		return err
 	}
-	return eachCellOf(src, o, visit)
+	return table.EachCell(src, o, visit)
 }

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/internal/testkit/compare"
 )
 
 func porcupineOp(client int, in, out string, call, ret int64) string {
@@ -52,7 +55,7 @@ func TestOrdinaryFiles(t *testing.T) {
 		h, rep, err := load(c.text, Options{Map: c.mapping})
 		got := fmt.Sprint(err)
 		if err == nil {
-			got = fmt.Sprintf("%smodel %s, initially %s, last client %s; %v", show(h), h.Header.Model, rep.Defaults.Initial.Text(),
+			got = fmt.Sprintf("%smodel %s, initially %s, last client %s; %v", compare.Show(h), h.Header.Model, rep.Defaults.Initial.Text(),
 				h.ClientOf(h.Process(h.Len()-1)).Label(), rep.Remarks)
 		}
 		if !strings.Contains(got, c.want) {
@@ -64,17 +67,17 @@ func TestOrdinaryFiles(t *testing.T) {
 func TestVersionsClaimTheirOracle(t *testing.T) {
 	h, _, err := load("[0 :invoke :write [nil 2]] [0 :ok :write [1 2]]", Options{})
 	if err != nil || fmt.Sprint(h.Header.Oracles) != "[key-version:idle-writes=new]" ||
-		show(h) != "0 write(2) ok @0..1 version=1\n" {
+		compare.Show(h) != "0 write(2) ok @0..1 version=1\n" {
 		t.Errorf("%+v, %v", h, err)
 	}
 }
 
 func TestPositionsInAnyOrder(t *testing.T) {
-	s := newSource("", "ab\n\ncde\nf", &Options{})
+	s := ingest.NewSource("", "ab\n\ncde\nf", &Options{})
 	for i := range 100 {
 		for _, at := range []int{i / 10, i % 10} {
-			above := strings.Split(s.text[:at], "\n")
-			if line, col := s.line(at), s.col(at); int(line) != len(above) || col != len(above[len(above)-1])+1 {
+			above := strings.Split(s.Text[:at], "\n")
+			if line, col := s.Line(at), s.Col(at); int(line) != len(above) || col != len(above[len(above)-1])+1 {
 				t.Fatalf("offset %d is not %d:%d", at, line, col)
 			}
 		}

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -132,10 +134,10 @@ func emptyFolder(dir string) string {
 }
 
 // open reads the place; the parts of an etcd report are opened one by one.
-func (p *place) open(o *Options, m *Mapping) (*source, error) {
+func (p *place) open(o *Options, m *table.Mapping) (*ingest.Source, error) {
 	if p.parts != nil {
-		src := newSource(p.path, "", o)
-		src.parts = p.parts
+		src := ingest.NewSource(p.path, "", o)
+		src.Parts = p.parts
 		return src, nil
 	}
 	if src := p.openWindow(o, m); src != nil {
@@ -145,7 +147,7 @@ func (p *place) open(o *Options, m *Mapping) (*source, error) {
 }
 
 // tell tells the format, and why it is that.
-func (p *place) tell(src *source, o *Options, m *Mapping) (name, why string, err error) {
+func (p *place) tell(src *ingest.Source, o *Options, m *table.Mapping) (name, why string, err error) {
 	switch {
 	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && o.Map != "":
 		return "", "", &history.Error{Path: p.path, Msg: "is an etcd robustness report; to read one of its files in another format, pass that file"}
@@ -158,11 +160,11 @@ func (p *place) tell(src *source, o *Options, m *Mapping) (name, why string, err
 	default:
 		name, why, err = detect(src)
 	}
-	if err == nil && m.needsTable() && name != "table" && name != "turnpike" {
-		err = src.errorOn(0, "the mapping names no columns, and only op.NAME applies to the format %s", name)
+	if err == nil && m.NeedsTable() && name != "table" && name != "turnpike" {
+		err = src.ErrorOn(0, "the mapping names no columns, and only op.NAME applies to the format %s", name)
 	}
-	if src.member != "" && err == nil {
-		why = src.member + " of an archive: " + why
+	if src.Member != "" && err == nil {
+		why = src.Member + " of an archive: " + why
 	}
 	if p.why != "" && err == nil {
 		why = p.why + ": " + why

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 // folder writes files, by their paths, and returns where.
@@ -123,8 +124,8 @@ func TestEtcdReportsAreFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := lines(`2 put({"key":"a","value":"x"}) = {"revision":2} ok @2..90 revision=2`, `10 put({"key":"a","value":"x"}) = {"revision":2} ok @10..90 revision=2`)
-	if show(h) != want || r.Format != "etcd-report" || r.UnreadWatches != 1 || h.Where(1) != "op 1" {
-		t.Errorf("%s %v %s\n%s", r.Format, r.Remarks, h.Where(1), show(h))
+	if compare.Show(h) != want || r.Format != "etcd-report" || r.UnreadWatches != 1 || h.Where(1) != "op 1" {
+		t.Errorf("%s %v %s\n%s", r.Format, r.Remarks, h.Where(1), compare.Show(h))
 	}
 	if err := history.Validate(h); err != nil {
 		t.Error(err)
@@ -156,7 +157,7 @@ func TestMaelstrom(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := lines(`1 cas 0([1,2]) fail @10..20 error=[:key-does-not-exist "no k"]`, "0 write 0(4) info @30 error=:net-timeout", "1 read 0() fail @50..60 error=:net-timeout", "1 read 0() = 4 ok @70..80")
-	if show(h) != want || !r.Keyed || r.Results != "results.edn: :valid? true" {
-		t.Errorf("keyed %v, %s\n%s", r.Keyed, r.Results, show(h))
+	if compare.Show(h) != want || !r.Keyed || r.Results != "results.edn: :valid? true" {
+		t.Errorf("keyed %v, %s\n%s", r.Keyed, r.Results, compare.Show(h))
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
@@ -56,11 +58,11 @@ type plumeRun struct{ in, out []byte }
 
 // plumeReader groups steps into transactions.
 type plumeReader struct {
-	src *source
+	src *ingest.Source
 	h   *history.Raw
 	// sessions and txns map the numbers in the file to the index of the process and of the operation, plus 1. 0
-	// means not seen yet. A perProcess is a map from values that is fast for small integers.
-	sessions, txns perProcess[int32]
+	// means not seen yet. A ingest.PerProcess is a map from values that is fast for small integers.
+	sessions, txns ingest.PerProcess[int32]
 
 	// step is the step that was parsed last.
 	step plumeStep
@@ -80,15 +82,15 @@ type plumeReader struct {
 }
 
 // readPlume is the reader of the format plume. It keeps the number of each transaction in h.Indexes.
-func readPlume(src *source, _ *Options, rep *Report) (*history.Raw, error) {
-	room := estimatePlumeTransactions(src.text)
+func readPlume(src *ingest.Source, _ *Options, rep *Report) (*history.Raw, error) {
+	room := estimatePlumeTransactions(src.Text)
 	h := history.NewRaw(room)
 	h.Header.Model = "rw-register"
 	h.Origins = make([]history.Origin, 0, room)
 	h.Indexes = make([]int64, 0, room)
 	r := &plumeReader{src: src, h: h, current: -1, later: map[int]plumeRun{}}
 	read := r.readSteps
-	if rest := afterComments(src.text); awditStart().MatchString(rest[:min(len(rest), 256)]) {
+	if rest := ingest.AfterComments(src.Text); awditStart().MatchString(rest[:min(len(rest), 256)]) {
 		read = r.readAwditSteps
 	}
 	if err := read(); err != nil {
@@ -125,20 +127,20 @@ func (r *plumeReader) takeLoadsAsInitial(rep *Report) {
 			strings.Count(steps, `["w",`) == strings.Count(steps, ",null]"):
 			h.SetIn(i, "[]")
 			h.SetOut(i, "[]")
-			note(&firstLoad, h.Origins[i].Line)
+			ingest.NoteLine(&firstLoad, h.Origins[i].Line)
 		default:
 			pastLoads[h.Process(i)] = true
 			if writesZero[i] {
-				note(&firstOther, h.Origins[i].Line)
+				ingest.NoteLine(&firstOther, h.Origins[i].Line)
 			}
 		}
 	}
 	if firstLoad > 0 {
-		rep.warn("the transaction on line %d starts its session and writes only 0, so it is taken as the initial "+
+		rep.Warn("the transaction on line %d starts its session and writes only 0, so it is taken as the initial "+
 			"state, which comes before all other transactions", firstLoad)
 	}
 	if firstOther > 0 {
-		rep.warnMayHide("the transaction on line %d writes 0, which is also the initial value, so a stale read of 0 "+
+		rep.WarnMayHide("the transaction on line %d writes 0, which is also the initial value, so a stale read of 0 "+
 			"may pass; give each write a value of its own", firstOther)
 	}
 }
@@ -146,7 +148,7 @@ func (r *plumeReader) takeLoadsAsInitial(rep *Report) {
 // readAwditSteps reads a file in the form of AWDIT's tests.
 func (r *plumeReader) readAwditSteps() error {
 	s := &r.step
-	return r.src.lines(func(text string, line int32, _ int) error {
+	return r.src.Lines(func(text string, line int32, _ int) error {
 		text = strings.TrimSpace(text)
 		fields := strings.Fields(text)
 		switch {
@@ -161,15 +163,15 @@ func (r *plumeReader) readAwditSteps() error {
 			return nil
 		case len(fields) == 3 && (fields[0] == "r" || fields[0] == "w") && utf8.ValidString(text):
 			if value, _, ok := plumeField(fields[2]+" ", ' '); ok {
-				key := cellValue(fields[1]).Text()
+				key := table.CellValue(fields[1]).Text()
 				s.verb = text[0]
 				s.operands = key + "," + value.Text()
 				s.keyLength = len(key)
 				return r.add(s, line)
 			}
 		}
-		return r.src.errorOn(line, "invalid step %q; expected r or w with a key and an integer, --- between "+
-			"transactions, or === between sessions", orNone(text))
+		return r.src.ErrorOn(line, "invalid step %q; expected r or w with a key and an integer, --- between "+
+			"transactions, or === between sessions", ingest.OrNone(text))
 	})
 }
 
@@ -197,11 +199,11 @@ func estimatePlumeTransactions(text string) int {
 // readSteps reads the whole file. It does not cut the text into lines first, which would take as long as parsing it.
 func (r *plumeReader) readSteps() error {
 	line := int32(1)
-	for text := r.src.text; text != ""; {
+	for text := r.src.Text; text != ""; {
 		if text[0] == '\n' {
 			text = text[1:]
 			line++
-			if err := r.src.interrupted(line); err != nil {
+			if err := r.src.Interrupted(line); err != nil {
 				return err
 			}
 		} else if rest, ok := r.step.parse(text); ok {
@@ -212,8 +214,8 @@ func (r *plumeReader) readSteps() error {
 		} else if rest := strings.TrimLeftFunc(text, isSpaceWithinLine); len(rest) < len(text) {
 			text = rest
 		} else {
-			return r.src.errorOn(line, "invalid step %q; expected r(key,value,session,transaction) or w(...), with "+
-				"four integers", orNone(strings.TrimSpace(phrase.FirstLine(text))))
+			return r.src.ErrorOn(line, "invalid step %q; expected r(key,value,session,transaction) or w(...), with "+
+				"four integers", ingest.OrNone(strings.TrimSpace(phrase.FirstLine(text))))
 		}
 	}
 	return nil
@@ -263,7 +265,7 @@ func (s *plumeStep) parseOperands(text string) (rest string, ok bool) {
 // canonicalDigits reads the digits at the start of text. Their length is returned as 0 unless the byte end follows
 // them, they have no leading zero, and they are so few that n cannot overflow.
 func canonicalDigits(text string, end byte) (n int64, length int) {
-	for length < len(text) && isDigit(text[length]) {
+	for length < len(text) && ingest.IsDigit(text[length]) {
 		n = 10*n + int64(text[length]-'0')
 		length++
 	}
@@ -299,7 +301,7 @@ func (r *plumeReader) add(s *plumeStep, line int32) error {
 	h := r.h
 	if r.current < 0 || s.txn == plumeAborted || s.txn != h.Indexes[r.current] {
 		r.flush()
-		r.current = int(r.txns.get(history.Int(s.txn))) - 1
+		r.current = int(r.txns.Get(history.Int(s.txn))) - 1
 		if r.current < 0 || s.txn == plumeAborted {
 			r.begin(s, line)
 		}
@@ -307,7 +309,7 @@ func (r *plumeReader) add(s *plumeStep, line int32) error {
 	}
 	origin := &h.Origins[r.current]
 	if s.session != r.session {
-		return r.src.errorOn(line, "transaction %d is in session %d here, but in session %d on line %d; transaction "+
+		return r.src.ErrorOn(line, "transaction %d is in session %d here, but in session %d on line %d; transaction "+
 			"numbers must be unique across sessions",
 			s.txn, s.session, r.session, origin.Line)
 	}
@@ -327,16 +329,16 @@ func (r *plumeReader) add(s *plumeStep, line int32) error {
 func (r *plumeReader) begin(s *plumeStep, line int32) {
 	h := r.h
 	session := history.Int(s.session)
-	if r.sessions.get(session) == 0 {
+	if r.sessions.Get(session) == 0 {
 		h.Processes = append(h.Processes, session)
-		r.sessions.set(session, int32(len(h.Processes)))
+		r.sessions.Set(session, int32(len(h.Processes)))
 	}
-	op := rawOp{Process: int(r.sessions.get(session)) - 1, F: "txn"}
+	op := ingest.RawOp{Process: int(r.sessions.Get(session)) - 1, F: "txn"}
 	if s.txn == plumeAborted {
 		op.Outcome = history.Fail
 	}
 	r.current = h.Len()
-	r.txns.set(history.Int(s.txn), int32(r.current)+1)
+	r.txns.Set(history.Int(s.txn), int32(r.current)+1)
 	h.Add(&op)
 	// Seq and DoneSeq rank the call and the completion in the file. Here the transaction's index serves for both.
 	h.Origins = append(h.Origins, history.Origin{Line: line, Seq: int32(r.current), DoneSeq: int32(r.current)})

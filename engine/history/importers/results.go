@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 // resultsBeside returns the results.edn of a Jepsen store's history, or "".
@@ -25,7 +26,7 @@ func readResults(path string) string {
 	data, err := os.ReadFile(path)
 	var v history.Value
 	if err == nil {
-		v, err = newEDN(string(data)).value(0)
+		v, err = ingest.NewEDN(string(data)).Value(0)
 	}
 	if err != nil {
 		return "results.edn cannot be read: " + err.Error()
@@ -34,7 +35,7 @@ func readResults(path string) string {
 	if valid == history.Absent {
 		return "results.edn has no :valid?"
 	}
-	line := validPrefix + validText(valid)
+	line := ingest.ValidPrefix + validText(valid)
 	var parts []string
 	deepResults(v, "", &parts)
 	if more := len(parts) - 8; more > 0 {
@@ -54,7 +55,7 @@ func deepResults(v history.Value, at string, parts *[]string) {
 	}
 	members, _ := v.Members()
 	for _, m := range members {
-		name := fName(m.Key)
+		name := ingest.FName(m.Key)
 		if at != "" {
 			name = at + " " + name
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 )
 
 // jumble joins up to eight random pieces.
@@ -22,8 +23,8 @@ func TestEDNLiteralsEqualGeneralOnes(t *testing.T) {
 	for range 50_000 {
 		text := jumble(r, "[", "]", "[1 ", "]", " ", ",", ":a", "0", "-7", "nil", `"b"`, "true", ".5",
 			";", "{", "}", "#_")
-		want, wantErr := ParseEDN(text)
-		if got, err := parseEDNLiteral(text); (err == nil) != (wantErr == nil) || got != want.Literal() {
+		want, wantErr := ingest.ParseEDN(text)
+		if got, err := ingest.ParseEDNLiteral(text); (err == nil) != (wantErr == nil) || got != want.Literal() {
 			t.Fatalf("%q: got %s, %v; want %s, %v", text, got, err, want.Text(), wantErr)
 		}
 	}

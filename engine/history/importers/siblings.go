@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -134,7 +135,8 @@ func hasOperations(files fs.FS, name string) bool {
 	}
 	defer file.Close()
 	sample, _ := io.ReadAll(io.LimitReader(file, sampleSize))
-	if _, _, err := detect(newSource(name, string(sample), &Options{})); err != nil && !isPacked(string(sample)) {
+	if _, _, err := detect(ingest.NewSource(name, string(sample), &Options{})); err != nil &&
+		!ingest.IsPacked(string(sample)) {
 		return false
 	}
 	h, _, err := Load("-", Options{Stdin: io.MultiReader(bytes.NewReader(sample), file)})

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/testkit/compare"
 	"pinyon/internal/testkit/effort"
 )
@@ -17,7 +18,7 @@ var spellings = flag.Int("spellings", 50, "random histories that are written in 
 // told is an event as a tool would log it, before it is written anywhere.
 type told struct {
 	process, f, value history.Value
-	kind              kind
+	kind              ingest.Kind
 	err               history.Value // Absent: none
 	key               history.Value // Absent: none
 }
@@ -140,11 +141,11 @@ func tell(r *rand.Rand, json bool) *teller {
 		switch {
 		case c == clients:
 			f := []history.Value{t.kw("kill"), history.Array(t.kw("db"), t.kw("kill")), t.kw("start-partition")}[r.IntN(3)]
-			t.events = append(t.events, told{process: t.kw("nemesis"), kind: evInfo, f: f, value: history.Array(history.String("n1"), t.kw("n2"))})
+			t.events = append(t.events, told{process: t.kw("nemesis"), kind: ingest.EvInfo, f: f, value: history.Array(history.String("n1"), t.kw("n2"))})
 		case open[c] == nil:
 			f, call, done, shown := ops[r.IntN(len(ops))](t)
 			o := &flight{done: done, shown: shown, at: len(t.events), number: len(t.want)}
-			o.call = told{process: history.Int(int64(names3[c])), kind: evInvoke, f: t.kw(f), value: call}
+			o.call = told{process: history.Int(int64(names3[c])), kind: ingest.EvInvoke, f: t.kw(f), value: call}
 			if t.keys > 0 {
 				o.call.key = history.Int(r.Int64N(int64(t.keys)) + 5)
 			}
@@ -154,9 +155,9 @@ func tell(r *rand.Rand, json bool) *teller {
 		default:
 			o, e := open[c], open[c].call
 			open[c] = nil
-			e.kind = []kind{evOK, evOK, evOK, evFail, evInfo}[r.IntN(5)]
+			e.kind = []ingest.Kind{ingest.EvOK, ingest.EvOK, ingest.EvOK, ingest.EvFail, ingest.EvInfo}[r.IntN(5)]
 			shown := called(o.call, o.shown)
-			if e.kind == evOK {
+			if e.kind == ingest.EvOK {
 				e.value = o.done
 				shown = o.shown
 				if t.keys > 0 {
@@ -165,11 +166,11 @@ func tell(r *rand.Rand, json bool) *teller {
 			} else {
 				e.err = []history.Value{t.kw("timeout"), history.String("no leader: :ok")}[r.IntN(2)]
 			}
-			t.want[o.number] = fmt.Sprintf("%d %s %s %d..%d", names3[c], shown, e.kind.outcome(), o.at, len(t.events))
+			t.want[o.number] = fmt.Sprintf("%d %s %s %d..%d", names3[c], shown, e.kind.Outcome(), o.at, len(t.events))
 			if e.err != history.Absent {
-				t.want[o.number] += " " + strings.Trim(ednText(e.err), `"`)
+				t.want[o.number] += " " + strings.Trim(ingest.EDNText(e.err), `"`)
 			}
-			if t.events = append(t.events, e); e.kind == evInfo {
+			if t.events = append(t.events, e); e.kind == ingest.EvInfo {
 				names3[c] += clients
 			}
 		}
@@ -234,24 +235,24 @@ func around(open, closing string, write func(*rand.Rand, []told) string) func(*r
 
 // ednMap writes an operation's map with more fields in front.
 func ednMap(front string, e *told, value string) string {
-	text := fmt.Sprintf("%s:type %s, :process %s, :f %s, :value %s", front, e.kind, ednText(e.process), ednText(e.f), value)
+	text := fmt.Sprintf("%s:type %s, :process %s, :f %s, :value %s", front, e.kind, ingest.EDNText(e.process), ingest.EDNText(e.f), value)
 	if e.err != history.Absent {
-		text += ", :error " + ednText(e.err)
+		text += ", :error " + ingest.EDNText(e.err)
 	}
 	return "{" + text + "}"
 }
 
 func currentMap(i int, e *told) string {
-	return ednMap(fmt.Sprintf(":index %d, :time %d, ", i, 1000+10*i), e, ednText(e.tupled()))
+	return ednMap(fmt.Sprintf(":index %d, :time %d, ", i, 1000+10*i), e, ingest.EDNText(e.tupled()))
 }
 
-func oldMap(_ int, e *told) string { return ednMap("", e, ednText(e.tupled())) }
+func oldMap(_ int, e *told) string { return ednMap("", e, ingest.EDNText(e.tupled())) }
 
 func taggedMap(_ int, e *told) string {
 	if e.key == history.Absent {
-		return ednMap(":time -1 ", e, ednText(e.value))
+		return ednMap(":time -1 ", e, ingest.EDNText(e.value))
 	}
-	return ednMap(":time -1 ", e, "#independent/tuple "+ednText(e.tupled()))
+	return ednMap(":time -1 ", e, "#independent/tuple "+ingest.EDNText(e.tupled()))
 }
 
 func jsonMap(_ int, e *told) string {
@@ -265,9 +266,10 @@ func jsonMap(_ int, e *told) string {
 // columns are those of history.txt and of logs.
 func columns(gap string) func(int, *told) string {
 	return func(_ int, e *told) string {
-		text := ednText(e.process) + gap + e.kind.String() + gap + ednText(e.f) + gap + ednText(e.tupled())
+		text := ingest.EDNText(e.process) + gap + e.kind.String() + gap + ingest.EDNText(e.f) + gap +
+			ingest.EDNText(e.tupled())
 		if e.err != history.Absent {
-			text += gap + strings.Trim(ednText(e.err), `"`)
+			text += gap + strings.Trim(ingest.EDNText(e.err), `"`)
 		}
 		return text
 	}
@@ -275,9 +277,10 @@ func columns(gap string) func(int, *told) string {
 
 func ednTuple(gap string) func(int, *told) string {
 	return func(_ int, e *told) string {
-		text := ednText(e.process) + gap + e.kind.String() + gap + ednText(e.f) + gap + ednText(e.tupled())
+		text := ingest.EDNText(e.process) + gap + e.kind.String() + gap + ingest.EDNText(e.f) + gap +
+			ingest.EDNText(e.tupled())
 		if e.err != history.Absent {
-			text += gap + ednText(e.err)
+			text += gap + ingest.EDNText(e.err)
 		}
 		return "[" + text + "]"
 	}

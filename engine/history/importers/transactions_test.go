@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 const (
@@ -49,7 +50,7 @@ func TestTransactionsInEveryFormat(t *testing.T) {
 				want = strings.ReplaceAll(want, `"w"`, `"update"`)
 			}
 			if v, err := history.ValidView(h); err != nil || got != want || v.NoRealTime() == c.clock {
-				t.Errorf("%v\n%s", err, show(h))
+				t.Errorf("%v\n%s", err, compare.Show(h))
 			}
 			detour(t, c.text, Options{Map: c.mapping})
 		})
@@ -64,7 +65,7 @@ func TestCompletionsShowNoRealTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		if v, err := history.ValidView(h); err != nil || v.NoRealTime() != none || rep.Timed == none {
-			t.Errorf("order %q: %v\n%s", order, err, show(h))
+			t.Errorf("order %q: %v\n%s", order, err, compare.Show(h))
 		}
 	}
 }

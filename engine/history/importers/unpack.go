@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/phrase"
 )
 
@@ -83,10 +84,10 @@ func unpack(file, kind string, size, room int64, o *Options, open func() (io.Rea
 		w.text.Grow(int(min(size, most+1)))
 		z, err := open()
 		if err == nil {
-			z, err = guardText(file, z)
+			z, err = ingest.GuardText(file, z)
 		}
 		if err == nil {
-			size, err = io.Copy(w, io.LimitReader(stoppable{ctx: o.Context, r: z}, most+1))
+			size, err = io.Copy(w, io.LimitReader(ingest.Stoppable{Ctx: o.Context, R: z}, most+1))
 		}
 		switch {
 		case err != nil && o.Context != nil && o.Context.Err() != nil, errors.As(err, new(*history.Error)):
@@ -137,7 +138,7 @@ func historyOfZip(file, data string) (*zip.File, error) {
 	case slices.ContainsFunc(files, func(f *zip.File) bool { return slices.Contains(runFiles, path.Base(f.Name)) }):
 		return nil, fail("a zip archive of a run, whose verdict needs more than its history; unpack it and pass the directory")
 	case len(found) != 1, len(files) > 1 && otherHistory(z, path.Clean(found[0].Name)) != "":
-		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), first(phrase.Each(files, func(f *zip.File) string { return f.Name })))
+		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), ingest.First(phrase.Each(files, func(f *zip.File) string { return f.Name })))
 	case found[0].Flags&1 != 0:
 		return nil, fail("a password-protected zip archive; unpack it and pass the history file")
 	}

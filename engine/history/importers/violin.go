@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers/internal/ingest"
 	"pinyon/internal/opname"
 )
 
@@ -25,7 +26,7 @@ var violinNames = []string{"", "enqueue", "dequeue", "push", "pop"}
 // namesNothing reports whether the result of a removal says "there was nothing", unless the log itself adds such a
 // value. Of the numbers, only -1 does.
 func namesNothing(text string) bool {
-	if text == "" || isDigit(text[0]) || text[0] == '-' {
+	if text == "" || ingest.IsDigit(text[0]) || text[0] == '-' {
 		return text == "-1"
 	}
 	word := history.WordOfText(text)
@@ -44,12 +45,12 @@ func namesNothing(text string) bool {
 // removed behind the return or in the call ("call pop(7)"); a removal that names
 // nothing at all found nothing.
 type violin struct {
-	src    *source
+	src    *ingest.Source
 	model  string
 	added  map[string]bool
-	called perProcess[uint8]               // the operation in flight of each process, in violinNames
+	called ingest.PerProcess[uint8]        // the operation in flight of each process, in violinNames
 	taken  map[history.Value]history.Value // what the removals in flight say that they remove
-	events eventList
+	events ingest.EventList
 	seen   violinSpellings
 }
 
@@ -64,21 +65,21 @@ type violinSpellings struct {
 
 // readViolin reads violin's and LiMo's queue and stack logs. The number in
 // brackets is the process; most logs use a new one for each operation.
-func readViolin(src *source, o *Options, rep *Report) (*history.Raw, error) {
+func readViolin(src *ingest.Source, o *Options, rep *Report) (*history.Raw, error) {
 	v := &violin{src: src, added: map[string]bool{}, taken: map[history.Value]history.Value{}}
-	if err := src.lines(v.scan); err != nil {
+	if err := src.Lines(v.scan); err != nil {
 		return nil, err
 	}
 	if v.model == "" {
-		return nil, src.errorOn(1, "no line \"# @object atomic-queue\" or \"# @object atomic-stack\" says what the object is")
+		return nil, src.ErrorOn(1, "no line \"# @object atomic-queue\" or \"# @object atomic-stack\" says what the object is")
 	}
-	if err := src.lines(v.line); err != nil {
+	if err := src.Lines(v.line); err != nil {
 		return nil, err
 	}
 	if err := v.ambiguous(); err != nil {
 		return nil, err
 	}
-	h, err := build(src, &v.events, o, rep)
+	h, err := ingest.Build(src, &v.events, o, rep)
 	if err == nil {
 		h.Header.Model = v.model
 	}
@@ -93,9 +94,9 @@ func (v *violin) ambiguous() error {
 	case s.bare == 0 || s.empty == 0 && (s.value > 0 || s.space > 0):
 		return nil
 	case s.empty > 0:
-		return v.src.errorOn(s.bare, "this removal returned nothing, but line %d reports an empty collection explicitly: write either \"return empty\" or what was removed", s.empty)
+		return v.src.ErrorOn(s.bare, "this removal returned nothing, but line %d reports an empty collection explicitly: write either \"return empty\" or what was removed", s.empty)
 	}
-	return v.src.errorOn(s.bare, "this removal returned nothing, and none in the file names a value: write \"return empty\" if there was nothing, or what was removed")
+	return v.src.ErrorOn(s.bare, "this removal returned nothing, and none in the file names a value: write \"return empty\" if there was nothing, or what was removed")
 }
 
 // cutCall splits "push(7)", "push 7", "pop()" and "pop"; ok is false where only
@@ -118,7 +119,7 @@ func (v *violin) scan(text string, line int32, _ int) error {
 		object = strings.TrimSpace(object)
 		model := map[string]string{"atomic-queue": "queue", "atomic-stack": "stack"}[object]
 		if model == "" || v.model != "" && v.model != model {
-			return v.src.errorOn(line, "unknown or duplicate object %q; expected atomic-queue or atomic-stack", object)
+			return v.src.ErrorOn(line, "unknown or duplicate object %q; expected atomic-queue or atomic-stack", object)
 		}
 		v.model = model
 		return nil
@@ -138,17 +139,17 @@ func (v *violin) line(text string, line int32, _ int) error {
 		return nil
 	}
 	if !utf8.ValidString(text) {
-		return v.src.errorOn(line, "the line is not valid UTF-8")
+		return v.src.ErrorOn(line, "the line is not valid UTF-8")
 	}
 	id, rest, ok := strings.Cut(strings.TrimPrefix(text, "["), "]")
 	n, err := strconv.ParseInt(strings.TrimSpace(id), 10, 64)
 	if text == "crash" {
-		return v.src.errorOn(line, "crash events are not supported: linearizability does not define what survives a crash")
+		return v.src.ErrorOn(line, "crash events are not supported: linearizability does not define what survives a crash")
 	}
 	if text[0] != '[' || !ok || err != nil {
-		return v.src.errorOn(line, "expected [number] call or [number] return")
+		return v.src.ErrorOn(line, "expected [number] call or [number] return")
 	}
-	ev := event{process: history.Int(n), line: line}
+	ev := ingest.Event{Process: history.Int(n), Line: line}
 	verb, arg, _ := strings.Cut(strings.TrimSpace(rest), " ")
 	arg = strings.TrimSpace(arg)
 	switch verb {
@@ -157,68 +158,68 @@ func (v *violin) line(text string, line int32, _ int) error {
 	case "return":
 		err = v.ret(&ev, arg)
 	default:
-		err = v.src.errorOn(line, "expected call or return after [%s], got %q", id, verb)
+		err = v.src.ErrorOn(line, "expected call or return after [%s], got %q", id, verb)
 	}
-	v.events.add(ev)
+	v.events.Add(ev)
 	return err
 }
 
-func (v *violin) call(ev *event, text string) error {
+func (v *violin) call(ev *ingest.Event, text string) error {
 	name, arg, spaced, ok := cutCall(text)
 	f := violinOps[v.model][name]
 	if f == "" {
-		return v.src.errorOn(ev.line, "%s: unknown operation %q of a %s", ev.who(), name, v.model)
+		return v.src.ErrorOn(ev.Line, "%s: unknown operation %q of a %s", ev.Who(), name, v.model)
 	}
 	if !ok || opname.KindOf(f).Stores() && arg == "" {
-		return v.src.errorOn(ev.line, "%s: %q has the wrong arguments: an operation that adds takes one value", ev.who(), text)
+		return v.src.ErrorOn(ev.Line, "%s: %q has the wrong arguments: an operation that adds takes one value", ev.Who(), text)
 	}
-	ev.kind, ev.f = evInvoke, f
+	ev.Kind, ev.F = ingest.EvInvoke, f
 	if spaced {
-		note(&v.seen.space, ev.line)
+		ingest.NoteLine(&v.seen.space, ev.Line)
 	}
 	switch {
 	case opname.KindOf(f).Stores():
-		ev.value = violinValue(arg).Literal()
-		note(&v.seen.add, ev.line)
+		ev.Value = violinValue(arg).Literal()
+		ingest.NoteLine(&v.seen.add, ev.Line)
 	case arg != "":
-		v.taken[ev.process] = v.removed(arg, ev.line)
+		v.taken[ev.Process] = v.removed(arg, ev.Line)
 	}
-	v.called.set(ev.process, uint8(slices.Index(violinNames, f)))
+	v.called.Set(ev.Process, uint8(slices.Index(violinNames, f)))
 	return nil
 }
 
 // removed is what a removal says it removed, null where that is a name of nothing.
 func (v *violin) removed(text string, line int32) history.Value {
 	if namesNothing(text) && !v.added[text] {
-		note(&v.seen.empty, line)
+		ingest.NoteLine(&v.seen.empty, line)
 		return history.Null
 	}
-	note(&v.seen.value, line)
+	ingest.NoteLine(&v.seen.value, line)
 	return violinValue(text)
 }
 
-func (v *violin) ret(ev *event, text string) error {
-	ev.kind, ev.f = evOK, violinNames[v.called.get(ev.process)]
-	v.called.set(ev.process, 0)
-	taken, isNamed := v.taken[ev.process]
-	delete(v.taken, ev.process)
+func (v *violin) ret(ev *ingest.Event, text string) error {
+	ev.Kind, ev.F = ingest.EvOK, violinNames[v.called.Get(ev.Process)]
+	v.called.Set(ev.Process, 0)
+	taken, isNamed := v.taken[ev.Process]
+	delete(v.taken, ev.Process)
 	switch {
-	case opname.KindOf(ev.f).Stores() && (text == "" || text == "true" || text == "ok"):
-		ev.own = noOutput
-	case opname.KindOf(ev.f).Stores():
-		return v.src.errorOn(ev.line, "%s: %s returns nothing, got %q", ev.who(), ev.f, text)
-	case ev.f == "":
+	case opname.KindOf(ev.F).Stores() && (text == "" || text == "true" || text == "ok"):
+		ev.Own = ingest.NoOutput
+	case opname.KindOf(ev.F).Stores():
+		return v.src.ErrorOn(ev.Line, "%s: %s returns nothing, got %q", ev.Who(), ev.F, text)
+	case ev.F == "":
 		// build says that nothing was called
 	case text != "":
-		ev.value = v.removed(text, ev.line).Literal()
-		if isNamed && taken.Literal() != ev.value {
-			return v.src.errorOn(ev.line, "%s: the call of this %s names %s, and it returned %s", ev.who(), ev.f, taken.Label(), label(ev.value))
+		ev.Value = v.removed(text, ev.Line).Literal()
+		if isNamed && taken.Literal() != ev.Value {
+			return v.src.ErrorOn(ev.Line, "%s: the call of this %s names %s, and it returned %s", ev.Who(), ev.F, taken.Label(), ingest.Label(ev.Value))
 		}
 	case isNamed:
-		ev.value = taken.Literal()
+		ev.Value = taken.Literal()
 	default:
-		if ev.value = history.NullLiteral; v.seen.add > 0 {
-			note(&v.seen.bare, ev.line)
+		if ev.Value = history.NullLiteral; v.seen.add > 0 {
+			ingest.NoteLine(&v.seen.bare, ev.Line)
 		}
 	}
 	return nil
@@ -234,7 +235,7 @@ func violinValue(text string) history.Value {
 
 func signed(text string) (history.Value, bool) {
 	if digits, neg := strings.CutPrefix(text, "-"); neg {
-		return integer("-", digits)
+		return ingest.Integer("-", digits)
 	}
-	return integer("", text)
+	return ingest.Integer("", text)
 }

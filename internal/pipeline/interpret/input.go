@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -49,7 +50,7 @@ type Input struct {
 // Load reads the history at path. It returns as soon as ctx is done, even if
 // reading is blocked on a pipe.
 func Load(ctx context.Context, path string, o *settings.Options) (*Input, error) {
-	if _, err := importers.MappingOf(o.Parse); err != nil {
+	if _, err := table.MappingOf(o.Parse); err != nil {
 		return nil, errs.Usagef("--map: %w", err)
 	}
 	var input *Input

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/allowance"
@@ -79,11 +80,11 @@ func (a answer) askAboutUnusedFields(ctx context.Context) (answer, error) {
 // whole transactions, which name their own keys.
 func (a answer) canAddToKey(name string) bool {
 	how := a.Options.Parse
-	if mapping, _ := importers.MappingOf(how); !mapping.HasColumns() {
+	if mapping, _ := table.MappingOf(how); !mapping.HasColumns() {
 		return true
 	}
 	how.Map = withKeyColumns(how.Map, []string{name})
-	mapping, err := importers.MappingOf(how)
+	mapping, err := table.MappingOf(how)
 	return err == nil && !mapping.Has("statement")
 }
 
@@ -112,7 +113,7 @@ func (a answer) candidatesForKey(ctx context.Context) ([]fields.Candidate, error
 		return nil, nil
 	}
 	o := a.Options
-	mapping, _ := importers.MappingOf(o.Parse) // the file has been read with it
+	mapping, _ := table.MappingOf(o.Parse) // the file has been read with it
 	settled := slices.Concat(mapping.Unused(), definitions.HintsOf(a.Definitions.Oracles), a.Keyed.Fields)
 	if o.Parse.Keyed == "no" {
 		settled = append(settled, fields.UsualKey)
@@ -143,7 +144,7 @@ func (a answer) unusedColumns(ctx context.Context) ([]*fields.Field, error) {
 		return nil, nil
 	}
 	var statements *importers.Transcript
-	if mapping, _ := importers.MappingOf(a.Options.Parse); a.Report.Subject.Transactional && mapping.Columns("key", "") != nil {
+	if mapping, _ := table.MappingOf(a.Options.Parse); a.Report.Subject.Transactional && mapping.Columns("key", "") != nil {
 		statements = &importers.Transcript{}
 		o := *a.Options
 		o.Parse.Transcript = statements
@@ -230,7 +231,7 @@ func (a answer) choiceAsKey(names []string) guessed.Choice {
 	if len(names) > 1 {
 		text = phrase.Printable(phrase.And(names)) + " together name the object"
 	}
-	if mapping, _ := importers.MappingOf(a.Options.Parse); mapping.HasColumns() {
+	if mapping, _ := table.MappingOf(a.Options.Parse); mapping.HasColumns() {
 		return guessed.Choice{Flag: guessed.Map, Value: withKeyColumns(a.Options.Parse.Map, names), Text: text}
 	}
 	keyed := settings.Keyed{Fields: slices.Concat(a.Keyed.Fields, names)}

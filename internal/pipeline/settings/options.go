@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -143,8 +144,8 @@ func (o *Options) Validate() error {
 		return errs.Usagef("Options.Init and Options.InitUnknown cannot be used together")
 	}
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
-	m, err := importers.MappingOf(o.Parse)
-	if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a draft completes it
+	m, err := table.MappingOf(o.Parse)
+	if err != nil && !errors.Is(err, table.ErrIncomplete) { // reading refuses that, and a draft completes it
 		return errs.Usagef("--map: %v", err)
 	}
 	if o.Parse.Format == "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -40,4 +41,41 @@ func ContentOf(h *history.Raw) Content {
 		c.Ops = append(c.Ops, s)
 	}
 	return c
+}
+
+// Show writes a history as the tests of importers compare it: an operation a line.
+func Show(h *history.Raw) string {
+	var b strings.Builder
+	for i := range h.Len() {
+		op := h.Op(i)
+		fmt.Fprintf(&b, "%s %s", h.ProcessName(i), op.F)
+		if op.Key != "" {
+			fmt.Fprintf(&b, " %s", op.Key)
+		}
+		fmt.Fprintf(&b, "(%s)", op.In.Text())
+		if op.Out != history.Absent {
+			fmt.Fprintf(&b, " = %s", op.Out.Text())
+		}
+		fmt.Fprintf(&b, " %s @%d", op.Outcome, op.Invoke)
+		if op.Outcome != history.Info {
+			fmt.Fprintf(&b, "..%d", op.Return)
+		}
+		if h.Origins[i].Refused {
+			b.WriteString(" refused")
+		}
+		if op.Error != "" {
+			fmt.Fprintf(&b, " error=%s", op.Error)
+		}
+		if op.Node != "" {
+			fmt.Fprintf(&b, " node=%s", op.Node)
+		}
+		for _, hint := range op.Hints {
+			fmt.Fprintf(&b, " %s=%s", hint.Name, hint.Value.Text())
+		}
+		b.WriteByte('\n')
+	}
+	for _, n := range h.Notes {
+		fmt.Fprintf(&b, "note %s @%d %s\n", n.Name, n.From, n.Detail.Text())
+	}
+	return b.String()
 }

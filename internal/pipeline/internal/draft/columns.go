@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -16,7 +16,7 @@ import (
 
 // isInside reports whether a name is a path into the column outer. It is none if it only looks so, as a header may.
 func (d *Draft) isInside(name, outer string) bool {
-	hasObject := func(r importers.SampleRow) bool { return r.Cell(outer).Kind() == history.KindObject }
+	hasObject := func(r table.SampleRow) bool { return r.Cell(outer).Kind() == history.KindObject }
 	return strings.HasPrefix(name, outer+".") && (!d.Has(name) || slices.ContainsFunc(d.sample.Rows, hasObject))
 }
 
@@ -30,7 +30,7 @@ func (d *Draft) standsForItself(column string) bool {
 		isStatus := role == "out" && own == "outcome" && !d.isFieldOfInput(logtext.FieldOf(field))
 		return slices.Contains([]string{"f", "key", "value"}, own) || isStatus
 	}
-	return len(fields) == 0 || len(fields) > importers.ManyFields || role == "value" ||
+	return len(fields) == 0 || len(fields) > table.ManyFields || role == "value" ||
 		role != "" && !slices.ContainsFunc(fields, describesCall)
 }
 
@@ -47,7 +47,7 @@ func (d *Draft) unnamedColumns() (columns []string) {
 	for _, rows := range d.rowsByOperation() {
 		own := d.mapping.NamedColumns(d.operationOf(rows[0]))
 		named = slices.DeleteFunc(named, func(column string) bool {
-			fills := func(r importers.SampleRow) bool { return r.Text(column) != "" }
+			fills := func(r table.SampleRow) bool { return r.Text(column) != "" }
 			return !slices.Contains(own, column) && slices.ContainsFunc(rows, fills)
 		})
 	}
@@ -55,7 +55,7 @@ func (d *Draft) unnamedColumns() (columns []string) {
 	for _, column := range d.sample.Columns {
 		contains := func(outer string) bool { return d.isInside(column, outer) }
 		isEntered := slices.ContainsFunc(named, func(path string) bool { return d.isInside(path, column) })
-		isScalar := func(r importers.SampleRow) bool { return r.Cell(column).Kind() != history.KindObject }
+		isScalar := func(r table.SampleRow) bool { return r.Cell(column).Kind() != history.KindObject }
 		switch {
 		case slices.Contains(named, column), slices.ContainsFunc(named, contains), isEntered:
 		case slices.ContainsFunc(whole, contains):
@@ -69,8 +69,8 @@ func (d *Draft) unnamedColumns() (columns []string) {
 	return columns
 }
 
-func (d *Draft) rowsThatFill(column string) []importers.SampleRow {
-	return algo.Filter(d.sample.Rows, func(r importers.SampleRow) bool { return r.Text(column) != "" })
+func (d *Draft) rowsThatFill(column string) []table.SampleRow {
+	return algo.Filter(d.sample.Rows, func(r table.SampleRow) bool { return r.Text(column) != "" })
 }
 
 // isOpen reports whether no column has a role yet, and one may still get it.
@@ -85,7 +85,7 @@ func (d *Draft) isOpen(role string) bool {
 	case "type", "time", "pair":
 		return !has(role) && !hasTwoTimes
 	case "txn":
-		isStatement := func(r importers.SampleRow) bool {
+		isStatement := func(r table.SampleRow) bool {
 			return slices.Contains([]string{"begin", "commit"}, d.operationOf(r))
 		}
 		return !has(role) && (!has("f") || slices.ContainsFunc(d.sample.Rows, isStatement))
@@ -130,7 +130,7 @@ func (d *Draft) assignColumns() (left []string) {
 		}
 	}
 	if hints := d.given.Hints; hints != nil && algo.All(hints, func(hint string) bool { return d.isOpen("hint." + hint) }) {
-		d.ask(question{hole: "hint." + hints[0] + "=" + importers.Hole, about: "the column with that hint, which the oracle reads"})
+		d.ask(question{hole: "hint." + hints[0] + "=" + table.Hole, about: "the column with that hint, which the oracle reads"})
 	}
 	d.assignUnits()
 	return left
@@ -138,7 +138,7 @@ func (d *Draft) assignColumns() (left []string) {
 
 // hasJepsenTypes reports whether a column has only the four types of Jepsen's events, among them calls and ends.
 func (d *Draft) hasJepsenTypes(column string) bool {
-	texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return r.Text(column) })
+	texts := distinct(d.rowsThatFill(column), func(r table.SampleRow) string { return r.Text(column) })
 	isType := func(text string) bool { return slices.Contains([]string{"invoke", "ok", "fail", "info"}, text) }
 	return len(texts) > 1 && slices.Contains(texts, "invoke") && algo.All(texts, isType)
 }
@@ -155,7 +155,7 @@ func (d *Draft) assignUnits() {
 			units = append(units, unit)
 			assignments = append(assignments, "unit."+role+"="+unit)
 		} else if rows := d.rowsThatFill(columns[0]); len(rows) > 0 && isFraction(rows[0].Text(columns[0])) {
-			d.ask(question{hole: "unit=" + importers.Hole, answers: []string{"s", "ms", "us", "ns"}, standIn: "unit=s",
+			d.ask(question{hole: "unit=" + table.Hole, answers: []string{"s", "ms", "us", "ns"}, standIn: "unit=s",
 				about: "the unit of times such as " + d.cite(rows[0], columns[0])})
 		}
 	}
@@ -180,12 +180,12 @@ func (d *Draft) askAboutColumns(columns []string) {
 			continue
 		}
 		if column == "" {
-			d.ask(question{hole: "header=" + importers.Hole, about: "a column without a name, as in " + d.cite(rows[0], column) +
+			d.ask(question{hole: "header=" + table.Hole, about: "a column without a name, as in " + d.cite(rows[0], column) +
 				". If it bears on a result, name it in the file. Then drop this hole"})
 			continue
 		}
 		about := "a column, as in " + d.cite(rows[0], column)
-		texts := distinct(rows, func(r importers.SampleRow) string { return r.Text(column) })
+		texts := distinct(rows, func(r table.SampleRow) string { return r.Text(column) })
 		if len(texts) > 1 && len(texts) <= fewTexts && len(texts) < len(rows) {
 			shown := algo.Map(texts, func(text string) string { return cell(column, text) })
 			about = fmt.Sprintf("a column with %s, from %s on", phrase.And(shown), d.place(rows[0]))
@@ -198,7 +198,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 		}
 		answers := d.rolesFor(column, rows[0].Cell(column), operations)
 		mayFail := slices.IndexFunc(texts, func(text string) bool {
-			return importers.DefaultMeaning(text) == "fail" && cell(column, text) == text
+			return table.DefaultMeaning(text) == "fail" && cell(column, text) == text
 		})
 		_, unit := logtext.CutUnit(column)
 		switch mayBeTime := slices.Contains(answers, "took") && !d.mapping.Has("unit"); {
@@ -212,7 +212,7 @@ func (d *Draft) askAboutColumns(columns []string) {
 		case rows[0].Cell(column).Kind() == history.KindArray:
 			about += fmt.Sprintf(" (its elements are columns too, as in key=%s.0)", logtext.Escape(column))
 		}
-		d.ask(question{hole: importers.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
+		d.ask(question{hole: table.Hole + "=" + logtext.Escape(column), about: about, answers: answers})
 		d.openColumns = append(d.openColumns, column)
 		d.isTooOpen = true
 	}
@@ -260,7 +260,7 @@ func (d *Draft) rolesFor(column string, value history.Value, operations []string
 }
 
 // distinct returns the different texts of some rows, in their order.
-func distinct(rows []importers.SampleRow, textOf func(importers.SampleRow) string) (texts []string) {
+func distinct(rows []table.SampleRow, textOf func(table.SampleRow) string) (texts []string) {
 	var seen algo.Repeats
 	for _, r := range rows {
 		if text := textOf(r); !seen.Again(text) {

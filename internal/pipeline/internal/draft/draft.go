@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -29,12 +30,12 @@ type Given struct {
 // Draft is a mapping that may have holes.
 type Draft struct {
 	given    Given
-	sample   *importers.Sample
+	sample   *table.Sample
 	isJoined bool     // the sample has the rows of several files
 	parts    []string // the assignments that are settled
 	// assumed is an assignment, or "", that is still a question. Further questions are asked as if it were the answer.
 	assumed   string
-	mapping   *importers.Mapping // of parts and assumed
+	mapping   *table.Mapping // of parts and assumed
 	questions []question
 	// openColumns are those whose role is a question.
 	openColumns []string
@@ -62,7 +63,7 @@ var ErrNoTable = errors.New("the file is no table")
 // New returns the draft for the files at paths, which share one mapping.
 func New(paths []string, given Given) (*Draft, error) {
 	d := &Draft{given: given, isJoined: len(paths) > 1}
-	stated, err := importers.MappingOf(given.Options)
+	stated, err := table.MappingOf(given.Options)
 	d.wasComplete = err == nil && stated.HasColumns()
 	d.settle(stated.Stated()...)
 	if err := d.read(paths); err != nil {
@@ -78,7 +79,7 @@ func New(paths []string, given Given) (*Draft, error) {
 	case d.sample.Unnamed != nil:
 		cells := d.sample.Unnamed
 		begun := algo.Filter(stated.Holes(), func(hole string) bool { return strings.HasPrefix(hole, "header=") })
-		blank := "header=" + strings.Join(slices.Repeat([]string{importers.Hole}, len(cells)), "+")
+		blank := "header=" + strings.Join(slices.Repeat([]string{table.Hole}, len(cells)), "+")
 		d.ask(question{hole: append(begun, blank)[0],
 			about: "the table has no header, so name the columns of its first row, " + example(strings.Join(cells, " | ")) +
 				". Use client, op, key, value, result, status, start and end where they fit"})
@@ -101,7 +102,7 @@ func New(paths []string, given Given) (*Draft, error) {
 func (d *Draft) read(paths []string) error {
 	how := d.given.Options
 	how.Map = strings.Join(d.parts, ",")
-	d.sample = &importers.Sample{}
+	d.sample = &table.Sample{}
 	for _, path := range paths {
 		one, err := importers.ReadSample(path, how)
 		if one == nil {
@@ -126,8 +127,8 @@ func (d *Draft) read(paths []string) error {
 // findListOfRows is for files that are one JSON object each. It returns the path of the one list of objects in them.
 // If there are several, it asks which has the rows.
 func (d *Draft) findListOfRows() string {
-	isOneObject := algo.All(algo.GroupBy(d.sample.Rows, func(r importers.SampleRow) string { return r.Path }),
-		func(rows []importers.SampleRow) bool { return len(rows) == 1 })
+	isOneObject := algo.All(algo.GroupBy(d.sample.Rows, func(r table.SampleRow) string { return r.Path }),
+		func(rows []table.SampleRow) bool { return len(rows) == 1 })
 	if !isOneObject || d.sample.Total == 0 || d.mapping.Has("rows") {
 		return ""
 	}
@@ -139,7 +140,7 @@ func (d *Draft) findListOfRows() string {
 		return lists[0]
 	}
 	if len(lists) > 1 {
-		d.ask(question{hole: "rows=" + importers.Hole, about: "the list that has the operations", answers: lists})
+		d.ask(question{hole: "rows=" + table.Hole, about: "the list that has the operations", answers: lists})
 	}
 	return ""
 }
@@ -149,7 +150,7 @@ func (d *Draft) settle(parts ...string) {
 	d.parts = append(d.parts, parts...)
 	how := d.given.Options
 	how.Map = phrase.JoinNonEmpty(",", strings.Join(d.parts, ","), d.assumed)
-	if m, _ := importers.MappingOf(how); m != nil { // it may be incomplete
+	if m, _ := table.MappingOf(how); m != nil { // it may be incomplete
 		d.mapping = m
 	}
 }
@@ -169,7 +170,7 @@ func (d *Draft) ask(q question) {
 
 // askWhether asks for a yes or no to an assignment. about ends with the condition for a yes.
 func (d *Draft) askWhether(name, value, about string) {
-	d.ask(question{hole: name + importers.Hole + "=" + value, standIn: name + "=" + value,
+	d.ask(question{hole: name + table.Hole + "=" + value, standIn: name + "=" + value,
 		about: about + ", delete just the ?, and otherwise the whole hole"})
 }
 
@@ -193,7 +194,7 @@ func (d *Draft) Rows() int { return d.sample.Total }
 
 // AddsNothing reports whether the draft has no question, and no column or outcome that the user's mapping lacks.
 func (d *Draft) AddsNothing() bool {
-	stated, _ := importers.MappingOf(d.given.Options)
+	stated, _ := table.MappingOf(d.given.Options)
 	isSame := func(role string) bool { return d.mapping.Has(role) == stated.Has(role) }
 	return d.questions == nil && isSame("outcome") && slices.Equal(d.mapping.NamedColumns(""), stated.NamedColumns(""))
 }
@@ -206,6 +207,6 @@ func (d *Draft) Has(column string) bool { return slices.Contains(d.sample.Column
 
 // StartsAt reports whether a line of the file at path belongs to its first row, or comes before it.
 func (d *Draft) StartsAt(path string, line int) bool {
-	rows := algo.Filter(d.sample.Rows, func(r importers.SampleRow) bool { return r.Path == path })
+	rows := algo.Filter(d.sample.Rows, func(r table.SampleRow) bool { return r.Path == path })
 	return line >= 1 && len(rows) > 0 && (line <= 2 || len(rows) < 2 || line < rows[1].Line)
 }

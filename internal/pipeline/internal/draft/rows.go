@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
@@ -22,7 +22,7 @@ import (
 const maxAlike = 12
 
 // text returns the first filled cell of the columns that a role has in a row, or "".
-func (d *Draft) text(r importers.SampleRow, role string) string {
+func (d *Draft) text(r table.SampleRow, role string) string {
 	operation := ""
 	if role != "f" {
 		operation = d.operationOf(r)
@@ -31,7 +31,7 @@ func (d *Draft) text(r importers.SampleRow, role string) string {
 }
 
 // operationOf returns the name that a row gives its operation, in lower case, or "".
-func (d *Draft) operationOf(r importers.SampleRow) string {
+func (d *Draft) operationOf(r table.SampleRow) string {
 	if d.mapping.Has("statement") {
 		return ""
 	}
@@ -39,7 +39,7 @@ func (d *Draft) operationOf(r importers.SampleRow) string {
 }
 
 // lacksOperation reports whether a row should name an operation, but does not. An event that ends a call need not.
-func (d *Draft) lacksOperation(r importers.SampleRow) bool {
+func (d *Draft) lacksOperation(r table.SampleRow) bool {
 	joinedBy := "process"
 	if d.mapping.Has("pair") {
 		joinedBy = "pair"
@@ -83,7 +83,7 @@ func (d *Draft) assumeOperationColumn() {
 func (d *Draft) columnsWithOperations() []string {
 	known := d.operations()
 	return algo.Filter(d.openColumns, func(column string) bool {
-		texts := distinct(d.rowsThatFill(column), func(r importers.SampleRow) string { return strings.ToLower(r.Text(column)) })
+		texts := distinct(d.rowsThatFill(column), func(r table.SampleRow) string { return strings.ToLower(r.Text(column)) })
 		return len(texts) <= maxAlike && slices.ContainsFunc(texts, func(text string) bool { return indexOf(text, known) >= 0 })
 	})
 }
@@ -94,7 +94,7 @@ func indexOf(f string, known []models.OpDoc) int {
 }
 
 // rowsByOperation groups the rows by their operation, and returns the first groups.
-func (d *Draft) rowsByOperation() [][]importers.SampleRow {
+func (d *Draft) rowsByOperation() [][]table.SampleRow {
 	groups := algo.GroupBy(d.sample.Rows, d.operationOf)
 	return groups[:min(len(groups), 2*maxAlike)]
 }
@@ -107,7 +107,7 @@ func (d *Draft) askAboutOperations() {
 		recorded := d.operationOf(rows[0])
 		f := d.mapping.Operation(recorded)
 		at := indexOf(f, known)
-		mayBeStatement := importers.StatementName(f) != "" && (d.given.Model == nil || d.given.Model.NeverSplit)
+		mayBeStatement := table.StatementName(f) != "" && (d.given.Model == nil || d.given.Model.NeverSplit)
 		nameless := slices.IndexFunc(rows, d.lacksOperation)
 		switch {
 		case nameless >= 0 && !d.mapping.Has("skip"):
@@ -123,9 +123,9 @@ func (d *Draft) askAboutOperations() {
 }
 
 // askForName asks what the model calls an operation.
-func (d *Draft) askForName(recorded string, r importers.SampleRow) {
+func (d *Draft) askForName(recorded string, r table.SampleRow) {
 	name := escapeName(recorded)
-	q := question{hole: "op." + name + "=" + importers.Hole}
+	q := question{hole: "op." + name + "=" + table.Hole}
 	d.isTooOpen = true
 	if d.given.Model == nil {
 		q.about = fmt.Sprintf("an operation on %s that no built-in model has. Give its name there, such as get or put, "+
@@ -142,7 +142,7 @@ func (d *Draft) askForName(recorded string, r importers.SampleRow) {
 
 // askAboutCells asks where the operation f has its input or its output, if the columns that all operations share leave
 // that open. rows are those of f. hasUnknownShape says that the model does not describe f.
-func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownShape bool) {
+func (d *Draft) askAboutCells(rows []table.SampleRow, f string, hasUnknownShape bool) {
 	recorded := d.operationOf(rows[0])
 	name := escapeName(recorded)
 	if d.mapping.Has("in."+name) || d.mapping.Has("out."+name) || d.mapping.Has("type") {
@@ -150,19 +150,19 @@ func (d *Draft) askAboutCells(rows []importers.SampleRow, f string, hasUnknownSh
 	}
 	in, out := d.mapping.Columns("in", recorded), d.mapping.Columns("out", recorded)
 	isShared := len(in) == 1 && slices.Equal(in, out)
-	given := algo.Filter(rows, func(r importers.SampleRow) bool { return d.text(r, "in") != "" })
+	given := algo.Filter(rows, func(r table.SampleRow) bool { return d.text(r, "in") != "" })
 	squeezed := opname.Squeeze(f)
 	counts := !hasUnknownShape && (strings.HasPrefix(squeezed, "inc") || strings.HasPrefix(squeezed, "dec"))
 	saysAmount, saysReply := strings.HasSuffix(squeezed, "by"), strings.HasSuffix(squeezed, "get")
-	mayBeEither := hasUnknownShape && opname.KindOf(f) == opname.Other || importers.NeedsOwnCell(f, d.given.Vocabulary)
+	mayBeEither := hasUnknownShape && opname.KindOf(f) == opname.Other || table.NeedsOwnCell(f, d.given.Vocabulary)
 	switch {
 	case counts && !saysReply && len(given) == 0 && !d.wasComplete && d.assumed == "":
-		d.ask(question{hole: "in." + name + "=" + importers.Hole, about: fmt.Sprintf(
+		d.ask(question{hole: "in." + name + "=" + table.Hole, about: fmt.Sprintf(
 			"the column with the amount of the %s on %s. If each call counts 1, drop this hole", example(recorded), d.place(rows[0]))})
 	case len(given) == 0:
 	case isShared && (counts && !saysAmount && !saysReply || mayBeEither):
 		rest := "." + name + "=" + logtext.Escape(in[0])
-		d.ask(question{hole: importers.Hole + rest, answers: []string{"in", "out"}, standIn: "in" + rest,
+		d.ask(question{hole: table.Hole + rest, answers: []string{"in", "out"}, standIn: "in" + rest,
 			about: fmt.Sprintf("a cell of %s, as in %s", example(recorded), d.cite(given[0], in[0]))})
 	}
 }
@@ -174,16 +174,16 @@ func (d *Draft) askAboutMisses() {
 		return
 	}
 	readsFill := func(column string) bool { return slices.ContainsFunc(d.rowsThatFill(column), d.onlyReads) }
-	hasResult := func(r importers.SampleRow) bool { return d.onlyReads(r) && d.text(r, "out") != "" }
+	hasResult := func(r table.SampleRow) bool { return d.onlyReads(r) && d.text(r, "out") != "" }
 	areResultsElsewhere := !slices.ContainsFunc(d.sample.Rows, hasResult) && slices.ContainsFunc(d.openColumns, readsFill)
-	mayBeAnsweredRead := func(r importers.SampleRow) bool {
+	mayBeAnsweredRead := func(r table.SampleRow) bool {
 		f, status := d.operationOf(r), d.statusOf(r)
 		isAnswered := d.mapping.Meaning(f, status) == "ok" || status == "" && d.hasReturned(r) && d.text(r, "error") == ""
 		return isAnswered && (f == "" || d.onlyReads(r))
 	}
 	reads := algo.Filter(d.sample.Rows, mayBeAnsweredRead)
 	mayHaveResults := algo.Filter(d.openColumns, func(column string) bool {
-		return slices.ContainsFunc(reads, func(r importers.SampleRow) bool { return r.Text(column) != "" && d.mayHaveResult(r) })
+		return slices.ContainsFunc(reads, func(r table.SampleRow) bool { return r.Text(column) != "" && d.mayHaveResult(r) })
 	})
 	for _, r := range reads {
 		f := d.operationOf(r)
@@ -215,7 +215,7 @@ func (d *Draft) askAboutMisses() {
 
 // mayHaveResult reports whether an answered row is known to be a response. Where rows have a status, only those with
 // one are.
-func (d *Draft) mayHaveResult(r importers.SampleRow) bool {
+func (d *Draft) mayHaveResult(r table.SampleRow) bool {
 	f := d.operationOf(r)
 	rowsHaveStatus := !slices.Equal(d.mapping.Columns("outcome", f), d.mapping.Columns("error", f))
 	return d.statusOf(r) != "" || d.onlyReads(r) && !rowsHaveStatus
@@ -227,7 +227,7 @@ func isWordForNothing(result string) bool {
 }
 
 // onlyReads reports whether the name of a row's operation says that it returns what it has found.
-func (d *Draft) onlyReads(r importers.SampleRow) bool {
+func (d *Draft) onlyReads(r table.SampleRow) bool {
 	f := d.mapping.Operation(d.operationOf(r))
 	return opname.KindOf(f).Finds() || f == "select"
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
@@ -16,19 +16,19 @@ import (
 )
 
 // statusOf returns the status of a row, or the type of an event.
-func (d *Draft) statusOf(r importers.SampleRow) string {
+func (d *Draft) statusOf(r table.SampleRow) string {
 	return cmp.Or(d.text(r, "outcome"), d.text(r, "type"), d.text(r, "direction"))
 }
 
 // hasReturned reports false if a row lacks the time of its return, which the others have. It is then pending.
-func (d *Draft) hasReturned(r importers.SampleRow) bool {
+func (d *Draft) hasReturned(r table.SampleRow) bool {
 	return d.text(r, "return")+d.text(r, "took") != "" || !d.mapping.Has("return") && !d.mapping.Has("took")
 }
 
 // meaningOf returns the name under which a status belongs in the mapping, or "" if its word does not say. An error may
 // or may not have had an effect.
 func meaningOf(status string) string {
-	if meaning := importers.DefaultMeaning(status); meaning != "fail" {
+	if meaning := table.DefaultMeaning(status); meaning != "fail" {
 		return meaning
 	}
 	return ""
@@ -37,7 +37,7 @@ func meaningOf(status string) string {
 // askAboutStatuses lists the statuses that say what they mean, and asks about the others.
 func (d *Draft) askAboutStatuses() {
 	d.findOtherStatuses()
-	hasStatus := func(r importers.SampleRow) bool {
+	hasStatus := func(r table.SampleRow) bool {
 		f := d.operationOf(r)
 		// Beside a column of errors alone, an empty cell is the usual case.
 		isExpected := !slices.Equal(d.mapping.Columns("outcome", f), d.mapping.Columns("error", f)) &&
@@ -47,16 +47,16 @@ func (d *Draft) askAboutStatuses() {
 		isLeftOut := isMessage || f != "" && d.mapping.Operation(f) == ""
 		return (d.statusOf(r) != "" || isExpected) && !isLeftOut && d.mapping.Meaning(f, d.statusOf(r)) == ""
 	}
-	stated, _ := importers.MappingOf(d.given.Options)
+	stated, _ := table.MappingOf(d.given.Options)
 	filled := map[string][]string{}
 	asked := 0
 	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, hasStatus), d.statusOf) {
 		status := d.statusOf(rows[0])
 		hasSecret := redact.Recorded(status) != status
-		isError := slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "error") == status })
-		isBeyondStar := status == "" || importers.DefaultMeaning(status) != "" // a * would not stand for it
+		isError := slices.ContainsFunc(rows, func(r table.SampleRow) bool { return d.text(r, "error") == status })
+		isBeyondStar := status == "" || table.DefaultMeaning(status) != "" // a * would not stand for it
 		meaning := meaningOf(status)
-		isOnlyType := !slices.ContainsFunc(rows, func(r importers.SampleRow) bool { return d.text(r, "outcome") != "" })
+		isOnlyType := !slices.ContainsFunc(rows, func(r table.SampleRow) bool { return d.text(r, "outcome") != "" })
 		if isOnlyType && slices.Contains([]string{"invoke", "ok", "fail", "info"}, status) {
 			continue // Jepsen's types need no assignment
 		}
@@ -69,7 +69,7 @@ func (d *Draft) askAboutStatuses() {
 			asked++
 			d.askAboutStatus(status, rows)
 		default:
-			d.ask(question{hole: importers.Hole + "=*", answers: []string{"fail", "info"}, standIn: "info=*",
+			d.ask(question{hole: table.Hole + "=*", answers: []string{"fail", "info"}, standIn: "info=*",
 				about: "all further statuses, such as " + example(status) + " on " + d.place(rows[0])})
 		}
 	}
@@ -81,16 +81,16 @@ func (d *Draft) askAboutStatuses() {
 }
 
 // askAboutStatus asks what the status of some rows means.
-func (d *Draft) askAboutStatus(status string, rows []importers.SampleRow) {
+func (d *Draft) askAboutStatus(status string, rows []table.SampleRow) {
 	word := logtext.Escape(status)
-	q := question{hole: importers.Hole + "=" + word, standIn: "info=" + word, about: "a status",
+	q := question{hole: table.Hole + "=" + word, standIn: "info=" + word, about: "a status",
 		answers: []string{"ok", "refused", "missing", "fail", "info"}}
 	if status == "" {
 		q.about = "an empty status"
 	}
 	q.about = phrase.JoinNonEmpty(" of ", q.about, example(d.operationOf(rows[0]))) + " on " + d.place(rows[0])
 	// The answer holds for all operations, and one that suits a read may be wrong for a write, or for a dequeue.
-	mayChangeState := func(r importers.SampleRow) bool {
+	mayChangeState := func(r table.SampleRow) bool {
 		f := d.mapping.Operation(d.operationOf(r))
 		return opname.KindOf(f) != opname.Read && f != "select"
 	}
@@ -122,18 +122,18 @@ func (d *Draft) askAboutFillers() {
 		}
 	}
 	for _, column := range d.mapping.Columns("error", "") {
-		textOf := func(r importers.SampleRow) string { return r.Text(column) }
-		tellsOfNoError := func(r importers.SampleRow) bool {
-			return !importers.IsError(r.Cell(column)) && textOf(r) != d.statusOf(r)
+		textOf := func(r table.SampleRow) string { return r.Text(column) }
+		tellsOfNoError := func(r table.SampleRow) bool {
+			return !table.IsError(r.Cell(column)) && textOf(r) != d.statusOf(r)
 		}
 		for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, tellsOfNoError), textOf) {
 			ask(textOf(rows[0]), "an error on "+d.place(rows[0]))
 		}
 	}
-	isUnansweredRead := func(r importers.SampleRow) bool {
+	isUnansweredRead := func(r table.SampleRow) bool {
 		return d.onlyReads(r) && d.statusOf(r) == "" && !d.hasReturned(r) && !d.mapping.Has("type")
 	}
-	byResult := func(r importers.SampleRow) string { return d.text(r, "out") }
+	byResult := func(r table.SampleRow) string { return d.text(r, "out") }
 	for _, rows := range algo.GroupBy(algo.Filter(d.sample.Rows, isUnansweredRead), byResult) {
 		ask(byResult(rows[0]), "the result of a call without a return time, on "+d.place(rows[0]))
 	}
@@ -142,20 +142,20 @@ func (d *Draft) askAboutFillers() {
 // findOtherStatuses adds to the outcome the columns that show a problem in a row which would count as a success. That
 // is an error, or a write's result other than the usual acknowledgment. An outcome that the user has named stays.
 func (d *Draft) findOtherStatuses() {
-	if stated, _ := importers.MappingOf(d.given.Options); stated.Has("outcome") || d.mapping.Has("type") {
+	if stated, _ := table.MappingOf(d.given.Options); stated.Has("outcome") || d.mapping.Has("type") {
 		return
 	}
 	status, message := d.mapping.Columns("outcome", ""), d.mapping.Columns("error", "")
-	hasError := func(r importers.SampleRow) bool {
-		return slices.ContainsFunc(algo.Map(message, r.Cell), importers.IsError)
+	hasError := func(r table.SampleRow) bool {
+		return slices.ContainsFunc(algo.Map(message, r.Cell), table.IsError)
 	}
 	withError := algo.Filter(d.sample.Rows, hasError)
 	replace := func(columns []string) {
 		d.parts = slices.DeleteFunc(d.parts, func(part string) bool { return strings.HasPrefix(part, "outcome=") })
 		d.assign("outcome", columns...)
 	}
-	succeeded := func(r importers.SampleRow) bool { return meaningOf(d.statusOf(r)) == "ok" }
-	wouldHideStatus := func(r importers.SampleRow) bool { // a placeholder in the first column would outrank it
+	succeeded := func(r table.SampleRow) bool { return meaningOf(d.statusOf(r)) == "ok" }
+	wouldHideStatus := func(r table.SampleRow) bool { // a placeholder in the first column would outrank it
 		return d.text(r, "error") != "" && !hasError(r) && !succeeded(r)
 	}
 	// The order only saves a command. The reader itself asks about an error in any row that still counts as a success.
@@ -170,8 +170,8 @@ func (d *Draft) findOtherStatuses() {
 		kind := opname.KindOf(d.mapping.Operation(f))
 		out := d.mapping.Columns("out", f)
 		isOwnResult := (kind == opname.Write || kind == opname.Insert) && !slices.Equal(out, d.mapping.Columns("in", f))
-		isUnquestioned := func(r importers.SampleRow) bool { return d.text(r, "error") == "" && d.hasReturned(r) }
-		results := distinct(algo.Filter(rows, isUnquestioned), func(r importers.SampleRow) string { return d.text(r, "out") })
+		isUnquestioned := func(r table.SampleRow) bool { return d.text(r, "error") == "" && d.hasReturned(r) }
+		results := distinct(algo.Filter(rows, isUnquestioned), func(r table.SampleRow) string { return d.text(r, "out") })
 		isAcknowledged := slices.ContainsFunc(results, func(text string) bool { return meaningOf(text) == "ok" })
 		if status == nil && isOwnResult && isAcknowledged && len(results) > 1 && !d.mapping.Has("outcome."+escapeName(f)) {
 			d.assign("outcome."+escapeName(f), slices.Concat(message, out)...)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/commandline"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
@@ -108,10 +108,10 @@ func (d *Draft) legend() (lines []string) {
 			return answer == m.answer || strings.HasSuffix(m.answer, ".") && strings.HasPrefix(answer, m.answer)
 		}
 		for _, q := range d.questions {
-			if at := slices.IndexFunc(q.answers, isMeant); at >= 0 && strings.HasPrefix(q.hole, importers.Hole) {
+			if at := slices.IndexFunc(q.answers, isMeant); at >= 0 && strings.HasPrefix(q.hole, table.Hole) {
 				line := fmt.Sprintf("  %-9s  %s", strings.Replace(m.answer, ".", ".x", 1), m.meaning)
 				if m.answer == "hint." {
-					line += ", as in " + strings.Replace(q.hole, importers.Hole, q.answers[at], 1)
+					line += ", as in " + strings.Replace(q.hole, table.Hole, q.answers[at], 1)
 				}
 				lines = append(lines, line)
 				break
@@ -135,7 +135,7 @@ func example(text string) string {
 }
 
 // place says where a row is.
-func (d *Draft) place(r importers.SampleRow) string {
+func (d *Draft) place(r table.SampleRow) string {
 	if d.isJoined {
 		return fmt.Sprintf("line %d of %s", r.Line, r.Path)
 	}
@@ -143,7 +143,7 @@ func (d *Draft) place(r importers.SampleRow) string {
 }
 
 // cite quotes a cell, with its place.
-func (d *Draft) cite(r importers.SampleRow, column string) string {
+func (d *Draft) cite(r table.SampleRow, column string) string {
 	return cell(column, r.Text(column)) + " on " + d.place(r)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/internal/algo"
 	"pinyon/internal/reading"
 )
@@ -15,11 +16,11 @@ import (
 // OfTable returns the columns and nested fields that the mapping of how does not name. h has been read with those
 // options. statements is nil unless its operations are made of several rows each.
 func OfTable(h *history.Raw, how importers.Options, statements *importers.Transcript) ([]*Field, error) {
-	mapping, err := importers.MappingOf(how)
+	mapping, err := table.MappingOf(how)
 	if err != nil {
 		return nil, err
 	}
-	t := &table{named: mapping.NamedColumns(""), found: fieldSet{}, roles: map[string]role{}, files: map[string]*file{}}
+	t := &tableCells{named: mapping.NamedColumns(""), found: fieldSet{}, roles: map[string]role{}, files: map[string]*file{}}
 	// If a row is a whole operation, the cell of a read in a shared column is its result.
 	t.inputs = mapping.Columns("in", "")
 	if !mapping.Has("type") {
@@ -42,8 +43,8 @@ func OfTable(h *history.Raw, how importers.Options, statements *importers.Transc
 	return t.found.unused(h, mapping.Unused()), nil
 }
 
-// table collects the unused cells of one or more files. Their rows are numbered throughout.
-type table struct {
+// tableCells collects the unused cells of one or more files. Their rows are numbered throughout.
+type tableCells struct {
 	named  []string // the columns of the mapping
 	inputs []string // those whose parts a read may name
 	roles  map[string]role
@@ -68,10 +69,10 @@ const (
 	inputRole
 )
 
-func (t *table) read(path string, how importers.Options) error {
+func (t *tableCells) read(path string, how importers.Options) error {
 	f := &file{firstRow: t.rows}
 	t.files[path] = f
-	err := importers.EachCell(path, how, func(c importers.Cell) {
+	err := importers.EachCell(path, how, func(c table.Cell) {
 		for len(f.lines) <= c.Row {
 			f.lines = algo.AppendDoubling(f.lines, c.Line)
 		}
@@ -82,7 +83,7 @@ func (t *table) read(path string, how importers.Options) error {
 }
 
 // addCell records a cell if the mapping does not use it, or else the parts of it that may be unused.
-func (t *table) addCell(name string, row int, text string) {
+func (t *tableCells) addCell(name string, row int, text string) {
 	role := t.roleOf(name)
 	if role == usedRole {
 		return
@@ -113,7 +114,7 @@ func (t *table) addCell(name string, row int, text string) {
 	})
 }
 
-func (t *table) roleOf(name string) role {
+func (t *tableCells) roleOf(name string) role {
 	if known := t.roles[name]; known != 0 {
 		return known
 	}
@@ -133,7 +134,7 @@ func (t *table) roleOf(name string) role {
 }
 
 // rowsOfOperations returns the row of each operation's call, or the rows of its statements.
-func (t *table) rowsOfOperations(h *history.Raw, statements *importers.Transcript) algo.Lists {
+func (t *tableCells) rowsOfOperations(h *history.Raw, statements *importers.Transcript) algo.Lists {
 	var pairs [][2]int32
 	for op, origin := range h.Origins {
 		path := h.Path

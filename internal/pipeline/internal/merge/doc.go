@@ -11,7 +11,7 @@
 //     file, as in n1/3.
 package merge
 
-// Glossary of the fields that are merged. Their types are in engine/history/history.go and importers/report.go, whose
+// Glossary of the fields that are merged. Their types are in engine/history/history.go and importers/internal/ingest/report.go, whose
 // own comments are brief.
 //
 // A note is an event such as a crash, and its Detail may name the nodes or clients concerned. In a history.Header:

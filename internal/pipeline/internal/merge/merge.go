@@ -16,6 +16,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/history/importers/table"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -52,7 +53,7 @@ func Files(paths []string, how importers.Options, overridden map[string]bool) (*
 		}
 		logs = append(logs, nodeLog{raw: h, report: rep, name: name})
 	}
-	if err := importers.CheckVersions(algo.Map(logs, func(l nodeLog) *importers.Report { return l.report })); err != nil {
+	if err := table.CheckVersions(algo.Map(logs, func(l nodeLog) *importers.Report { return l.report })); err != nil {
 		return nil, nil, err
 	}
 	return mergeLogs(logs, overridden, sharedName(logs))
@@ -212,7 +213,7 @@ func (l nodeLog) hasWallClock() bool {
 // known, or seems to be another one.
 func (l nodeLog) mayHaveOtherUnit(other nodeLog) bool {
 	isAssumed := l.raw.Header.UnitAssumed
-	return isAssumed != other.raw.Header.UnitAssumed || isAssumed && !importers.HaveOneUnixUnit(l.raw, other.raw)
+	return isAssumed != other.raw.Header.UnitAssumed || isAssumed && !table.HaveOneUnixUnit(l.raw, other.raw)
 }
 
 // mergeField sets *all to own, unless it is set already. It returns false if both are set and differ.
