@@ -5,6 +5,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/replayed"
+	"pinyon/consistency/anomaly/internal/staleness"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
@@ -13,7 +14,8 @@ import (
 )
 
 // OutdatedSwap fits a value that only one compare-and-set can have written, although the value which that
-// compare-and-set expects had been overwritten before it ran.
+// compare-and-set expects had been overwritten before it ran. That is a lost update, just as if the compare-and-set had
+// reported its success.
 func OutdatedSwap(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	values := e.Registers
@@ -40,7 +42,7 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 	} else if !e.AcceptClosure(opset.Union(e.Core.Seeds, opset.Last(suppliers, 1), []int32{u, swap, r.Culprit})) {
 		return nil
 	}
-	s := r.NewStory(taxonomy.Impossible, nil, u, swap)
+	s := r.NewStory(taxonomy.LostUpdate, nil, u, swap)
 	s.SayHidden(algo.Filter(s.Links, func(l story.Link) bool { return l.To == u }))
 	s.Close(swap, u, "needs the value from before")
 	expected := s.ValueText(e.Seen(swap))
@@ -51,7 +53,8 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 	return s
 }
 
-// Unreachable fits a value that only a pending compare-and-set could have left.
+// Unreachable fits a value that only a pending compare-and-set could have left. If an earlier write of that
+// value had been overwritten, the anomaly has the same name as it would have without the compare-and-set.
 func Unreachable(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	from := e.Sources(r.Culprit)
@@ -67,6 +70,7 @@ func Unreachable(r *replayed.Replay) *story.Story {
 	if len(earlier) > 0 && len(overwrites) > 0 &&
 		e.AcceptClosure(opset.Union(e.Core.Seeds, earlier, overwrites, []int32{r.Culprit})) {
 		s := r.NewStory(taxonomy.Impossible, nil, opset.Union(opset.Last(from, 1), earlier, overwrites)...)
+		staleness.NameOldRead(s, []story.Link{story.HardLink(e.Scope, overwrites[0], r.Culprit)})
 		s.Context = append(s.Context, fmt.Sprintf("%s saw the value of %s, but %s had replaced it.",
 			s.Ref(r.Culprit), s.Ref(earlier[0]), s.Ref(overwrites[0])))
 		s.Conclusion = fmt.Sprintf("Only a pending compare-and-set, such as %s, could have written it again, "+
