@@ -98,7 +98,6 @@ var table = []pattern{
 	{name: "cycle of views", stage: reduced, tell: proofs.ProofSteps},
 
 	{name: "named by the model", stage: stepped, tellReplay: (*replayed.Replay).Named},
-	{name: "refused by the model", stage: stepped, when: hasNoFamily, tellReplay: (*replayed.Replay).Unnamed},
 	{name: "outdated swap", stage: stepped, when: writesKnownValues, tellReplay: registers.OutdatedSwap},
 	{name: "unreachable value", stage: stepped, when: writesKnownValues, tellReplay: registers.Unreachable},
 	{name: "lock", stage: stepped, when: isLock, tellReplay: (*replayed.Replay).Lock},
@@ -200,9 +199,6 @@ func hasTransactions(e *cores.Explorer) bool { return e.Txns != nil }
 
 func hasCoreOfRegister(e *cores.Explorer) bool { return e.Registers != nil && !e.Core.IsWhole }
 
-// hasNoFamily reports whether the kind of object is unknown, so that the later patterns could only guess.
-func hasNoFamily(e *cores.Explorer) bool { return e.Family == traits.Other }
-
 // writesKnownValues reports whether each update of the core stores a known value. The object then counts as a register,
 // whatever its family.
 func writesKnownValues(e *cores.Explorer) bool {
@@ -221,7 +217,7 @@ func isContainer(e *cores.Explorer) bool {
 // collects reports whether the object is a set or a log, whose elements show by themselves whether they were lost.
 func collects(e *cores.Explorer) bool { return e.Family.Collects() && !writesKnownValues(e) }
 
-// computes reports whether the object is of any other kind, such as a counter.
+// computes reports whether the object is of any other known kind, such as a counter.
 func computes(e *cores.Explorer) bool {
-	return !hasNoFamily(e) && !writesKnownValues(e) && !isLock(e) && !isContainer(e) && !collects(e)
+	return e.Family != traits.Other && !writesKnownValues(e) && !isLock(e) && !isContainer(e) && !collects(e)
 }

@@ -49,9 +49,6 @@ func (r *Replay) Refused(name string, missed ...int32) *story.Story {
 	return s
 }
 
-// Unnamed is Refused, for a result that has no better name than impossible.
-func (r *Replay) Unnamed() *story.Story { return r.Refused(taxonomy.Impossible) }
-
 // TooLate tells a result without a name, with the update that ruled it out, if it
 // was ever possible.
 func (r *Replay) TooLate() *story.Story {
