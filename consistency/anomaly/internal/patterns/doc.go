@@ -26,5 +26,6 @@
 //
 //	{name: "only a read", stage: reduced, tell: registers.OnlyRead},
 //
-// This package's test fails until testdata/needed.txt has a history that is explained differently without the row.
+// This package's test fails until testdata/needed.txt has a history to which the row gives a better name or a smaller
+// core. A row of the stage shortcut may instead give the same explanation with less than half the work.
 package patterns
