@@ -29,6 +29,9 @@ type Options struct {
 	MaxStaleness string
 	// Definitions gives any of the three as Go values, which override the names.
 	Definitions Definitions
+	// Durable makes it a violation if the final reads show that an acknowledged write was lost, even if the level allows
+	// that. If they cannot show whether one was, a pass is Vacuous. Follow and recorders refuse it.
+	Durable bool
 	// Require lists what must have happened for a pass, such as "ok(put) > 100" or
 	// "ok during faults". A history that falls short is Vacuous. "complete" also refuses the warnings
 	// that otherwise leave a pass alone.
@@ -133,7 +136,7 @@ func (f Following) internal(notice func(string)) follow.Options {
 func (o Options) internal() pipeline.Options {
 	return pipeline.Options{
 		Model: o.Model, Level: o.Level, Oracles: o.Oracles, Definitions: o.Definitions.internal(), Require: o.Require,
-		Allow:    o.Allow,
+		Allow: o.Allow, Durable: o.Durable,
 		Parse:    importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin},
 		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore, Answers: o.Answers,
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,

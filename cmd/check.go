@@ -28,7 +28,7 @@ type checkFlags struct {
 
 // verdictFlags are the flags of check that are about the search or its verdict, of which a dry run has neither.
 var verdictFlags = slices.Concat([]string{
-	"follow", "expect", "require", "allow",
+	"follow", "expect", "require", "allow", "durable",
 	"html", "junit", "proof", "counterexample", "explain", "anomalies", "staleness",
 	"quiet", "fail-fast", "engine", "split", "max-states", "workers", "debug",
 }, check.FollowFlagNames)
@@ -109,6 +109,8 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 			"or none; repeatable (default: from the header; if it names none, a check of staleness infers one)")
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&o.Staleness, "staleness", false, cli.StalenessHelp)
+	fs.BoolVar(&o.Durable, "durable", false,
+		"fail a history whose final reads show that acknowledged writes were lost, even if the level allows that")
 	fs.StringArrayVar(&o.Require, "require", nil, cli.RequireHelp)
 	fs.StringArrayVar(&o.Allow, "allow", nil, cli.AllowHelp)
 	cli.AddChoice(fs, &f.split, "split", "auto",

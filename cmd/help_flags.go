@@ -36,13 +36,13 @@ var commonFlags = map[string]string{
 var flagGroups = []helpGroup{
 	{"The store", "endpoint disposable bug option server nodes"},
 	{"Load", "clients moving-clients keys values mix rate ops think timeout"},
-	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge durable"},
+	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge"},
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
 	{"Measuring hints", "paper long record-for record"},
 	{"Reading the history", "format map together ignore keyed async strict"},
 	{"What the history means", "init answer nil-read fail-cas numeric order ties clock-error sessions"},
 	{"Checking", "model model-command level oracle max-staleness pending-expires key " +
-		"require allow expect online shrink fail-fast"},
+		"durable require allow expect online shrink fail-fast"},
 	{"Continuous checking", "follow keep-going metrics max-history"},
 	{"Output", "json verbose quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},
 	{"Limits and algorithms", "budget max-memory max-states workers engine split debug"},

@@ -31,6 +31,7 @@ func TestToyLostWrites(t *testing.T) {
 		"fail a durable store": func(t *testing.T) {
 			r := toy(t, "run --ops 30 --durable --recover-within 3s"+flags+"forgets")
 			r.everywhere(cli.ExitViolation, "violation", r.forgottenWrites(), "failure")
+			r.pinyon("check", "runs/latest").want(cli.ExitViolation, r.forgottenWrites())
 		},
 		"are shrunk like any violation": func(t *testing.T) {
 			toy(t, "run --ops 30 --durable --recover-within 1ms --shrink"+flags+"forgets").
@@ -46,6 +47,7 @@ func TestToyLostWrites(t *testing.T) {
 			line := "consistent: .*; warning: " + r.forgottenWrites()
 			r.want(0, line, "^notice +lost writes were not counted in keys that have a value")
 			r.pinyon("report", "runs/latest").want(0, line)
+			r.pinyon("check", "runs/latest", "--durable").want(cli.ExitViolation, r.forgottenWrites())
 		},
 		"are not writes that show late": func(t *testing.T) {
 			toy(t, "run --ops 30 --keys 1 --durable --allow losses-uncounted"+flags+"lags").want(0, "!store lost|may be lost")

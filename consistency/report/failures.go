@@ -18,6 +18,9 @@ type Failure struct {
 	Allowed bool    // the user or the store's claim allows it, so it does not fail the run
 }
 
+// SymptomLost is the Symptom of lost writes.
+const SymptomLost = "acknowledged writes are lost"
+
 // Failures lists the findings of a run's checks, the most severe first. A nil Run has none.
 func (r *Run) Failures() (list []Failure) {
 	if r == nil {
@@ -28,7 +31,7 @@ func (r *Run) Failures() (list []Failure) {
 	}
 	if r.Lost != nil {
 		list = append(list, Failure{
-			Verdict: Violation, Text: r.Lost.String(), Symptom: "acknowledged writes are lost", Allowed: !r.Lost.Fails,
+			Verdict: Violation, Text: r.Lost.String(), Symptom: SymptomLost, Allowed: !r.Lost.Fails,
 		})
 	}
 	if r.Diverged != "" {

@@ -41,6 +41,8 @@ type Run struct {
 	spec.Remarks `json:"-"`
 	// Require and Allow are those of the check of the history. They decide which warnings of the run a pass may have.
 	Require, Allow []string `json:"-"`
+	// IsDerived says that there was no run. Lost, the only finding, was then counted in the history.
+	IsDerived bool `json:"-"`
 	// Statistics describe how the store behaved. Runs of earlier releases have none.
 	Statistics *Statistics `json:"statistics,omitempty"`
 }
@@ -195,6 +197,8 @@ func (in *Input) outcomeWithoutLosses() (verdict Outcome, line string) {
 	switch {
 	case why != "" && v.Kind == spec.Violation:
 		return verdict, fmt.Sprintf("%s: %s; the history alone has a violation", verdict, why)
+	case why != "" && in.Run.IsDerived:
+		return verdict, fmt.Sprintf("%s: %s; apart from that, the history is %s", verdict, why, v.Kind)
 	case why != "":
 		return verdict, fmt.Sprintf("%s: %s; the history alone is %s", verdict, why, v.Kind)
 	case v.Kind != spec.Consistent || in.Run == nil:

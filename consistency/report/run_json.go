@@ -53,6 +53,9 @@ func addRunCase(in *Input, s *junitSuite) {
 	}
 	// Class is JUnit's name for the group of a case, here the history's file.
 	c := junitCase{Name: "run"}
+	if in.Run.IsDerived {
+		c.Name = "durability"
+	}
 	verdict, summary := in.Outcome()
 	c.fail(verdict, &junitReason{Message: summary})
 	s.add(c)

@@ -21,7 +21,8 @@ func Summary(v *spec.Verdict) string {
 // caveats returns the clauses that qualify a pass, from ", but" on, or "". ofRun is what the run
 // that recorded the history has to add, or "".
 func caveats(v *spec.Verdict, ofRun string) string {
-	clauses := algo.Map(v.Warnings(), func(w spec.Remark) string { return w.Brief })
+	ofLosses := algo.Filter(v.Remarks, remark.NotInFinalReads.Is)
+	clauses := algo.Map(slices.Concat(v.Warnings(), ofLosses), func(w spec.Remark) string { return w.Brief })
 	clauses = withoutEmpty(append(clauses, ofRun))
 	if v.Kind != spec.Consistent || len(clauses) == 0 {
 		return ""

@@ -128,8 +128,8 @@ func Failed(path string, err error) (*Result, error) {
 }
 
 // check is the frame of every check. It validates o and loads the definitions that o names. Then it calls fill,
-// which must set Report.Verdict or return an error, and applies the last tests to a pass: how much it has
-// tested, Options.Require, and its warnings.
+// which must set Report.Verdict or return an error, and applies the last tests to a pass: its lost writes, how
+// much it has tested, Options.Require, and its warnings.
 func check(ctx context.Context, path string, o *Options, fill func(*Result) error) (r *Result, err error) {
 	r = &Result{Kind: spec.Unknown, Details: Details{
 		Ignore:  o.Ignore,
@@ -144,7 +144,13 @@ func check(ctx context.Context, path string, o *Options, fill func(*Result) erro
 	}
 	o.SearchAsRequired()
 	if o.Definitions, err = o.Resolve(nil); err == nil {
-		err = spec.Guarded(func() error { return fill(r) })
+		err = spec.Guarded(func() error {
+			if err := fill(r); err != nil {
+				return err
+			}
+			explain.LostWrites(ctx, r, o)
+			return nil
+		})
 	}
 	if err = r.Definitions.Settle(err); err != nil {
 		return r, fail(r, err)

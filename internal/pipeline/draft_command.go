@@ -48,7 +48,7 @@ func command(ctx context.Context, o *Options, path string) commandline.Line {
 		isOn bool
 	}{
 		{"together", len(o.Together) > 0}, {"async", o.Parse.Async}, {"strict", o.Parse.Strict},
-		{"staleness", o.Staleness}, {"anomalies", o.Anomalies},
+		{"staleness", o.Staleness}, {"anomalies", o.Anomalies}, {"durable", o.Durable},
 	} {
 		if flag.isOn {
 			line = line.WithSwitch(flag.name, true)

@@ -26,6 +26,9 @@ func Settle(r *Result, policy remark.Policy) error {
 	}
 	v.Kind = settled
 	r.Kind = settled
+	if r.Report.Run.WorstFailure() != nil { // writes were lost
+		r.Kind = spec.Violation
+	}
 	return nil
 }
 
@@ -34,6 +37,7 @@ func fail(r *Result, err error) error {
 	r.Kind = spec.Unknown
 	r.Report.Subject = nil
 	r.Report.Verdict = nil
+	r.Report.Run = nil
 	r.Report.Err = errs.Classify(err)
 	return r.Report.Err
 }

@@ -64,6 +64,8 @@ var (
 		"A store that does not recognize retries could explain the violation.")
 	LateWrite = notice("late-write", Passes, LastWindow,
 		"The history fails unless a timed-out write took effect unusually late.")
+	NotInFinalReads = notice("not-in-final-reads", AnyVerdict, NoWindow,
+		"A final read lacks an acknowledged write, although the level allows that.")
 	LevelIncomplete = notice("level-incomplete", AnyVerdict, NoWindow,
 		"A pass in the table of `--level all` left something unchecked.")
 	StatesMultiply = notice("states-multiply", AnyVerdict, LastWindow,

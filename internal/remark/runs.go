@@ -28,9 +28,9 @@ var (
 	ConvergenceUnchecked = unchecked("convergence-unchecked", Passes, AnyWindow,
 		"A run had to converge, but its nodes' final reads could not be compared.")
 	LossesUncounted = unchecked("losses-uncounted", Passes, AnyWindow,
-		"A run had to be durable, but its lost writes could not be counted.")
+		"The store had to be durable, but its lost writes could not be counted.")
 	WritesMissing = unchecked("writes-missing", Passes, AnyWindow,
-		"After a run, no node showed some acknowledged writes, but Pinyon could not prove that they are lost.")
+		"No final read has some acknowledged writes, but Pinyon could not prove that they are lost.")
 	Caveat = unchecked("caveat", AnyVerdict, AnyWindow,
 		"The adapter says that it could not check something. The caveat of an old run has this code too, and still passes.")
 )

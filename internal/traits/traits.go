@@ -63,6 +63,8 @@ type Of struct {
 	// Updates names the operations of an analysis that add data to the store. A model needs no such list, since
 	// its steps show which operations change the state.
 	Updates []string
+	// FindsLosses says that an analysis looks for lost writes by its own rules, so that it only needs a final read.
+	FindsLosses bool
 	// Verb returns the analysis' own name for an operation that was recorded with the name f, or "" if it knows
 	// none. The registry of package models sets Verb. It is nil for a model.
 	Verb func(f string) string
@@ -116,7 +118,7 @@ type Workload struct {
 	FollowsClients bool
 }
 
-// Retention is how a model keeps what is written to a key. The test harness needs it to count lost writes. The
+// Retention is how a model keeps what is written to a key. Package lostwrites needs it to count lost writes. The
 // Family is not enough to go by, since another model of the same family may let values expire.
 type Retention uint8
 

@@ -17,6 +17,10 @@ func writeCounterexample(ctx context.Context, console *cli.Console, path string,
 		console.Say("%s was not written: there is no violation", path)
 		return nil
 	}
+	if r.Report.FirstViolation() == nil {
+		console.Say("%s was not written: the violation is not one of the level", path)
+		return nil
+	}
 	if r.Report.Stream != nil { // an interrupt is how following ends
 		ctx = r.Report.Context
 	}

@@ -109,7 +109,7 @@ func (s site) sayWritten(console *cli.Console, results []report.Input) {
 // SavePage writes the page of one history to path. The page of a run is private, since it may quote the nodes' logs.
 func SavePage(path string, in *report.Input, o page.Options) error {
 	kind := output.HTML
-	if in.Run != nil || hasLines(o.Timeline) {
+	if in.Run != nil && !in.Run.IsDerived || hasLines(o.Timeline) {
 		kind = kind.Private()
 	}
 	return cli.Unwritten(output.Write(path, kind, func(w io.Writer) error { return page.Write(w, in, o) }))

@@ -34,7 +34,8 @@ const VerdictFile = runfacts.VerdictFile
 // addRunFacts adds the crashes, faults and remarks of the run in dir to the result of checking its history with the
 // options o. The result then stands for the whole run.
 func addRunFacts(ctx context.Context, result *report.Input, dir string, o pinyon.Options) {
-	if result.Err == nil {
+	// With Durable, the check has added its own losses to the facts that it read.
+	if result.Err == nil && (!o.Durable || result.Run == nil) {
 		result.Run, result.Err = harness.ReadRun(dir)
 		result.ErrCode = cli.CodeOf(result.Err)
 	}

@@ -48,7 +48,7 @@ func (b builder) applyRunVerdict(a article, doc *document) article {
 		return a
 	}
 	if worst := b.in.Run.WorstFailure(); worst != nil && worst.Verdict == verdict {
-		if worst.Symptom == report.SymptomDiverged || worst.Symptom == report.SymptomStuck {
+		if worst.Symptom == report.SymptomLost || worst.Symptom == report.SymptomDiverged || worst.Symptom == report.SymptomStuck {
 			a.Title = capital(worst.Symptom)
 		}
 	}

@@ -21,6 +21,15 @@ func readMark(marks *history.Column, x int32) (isFinal, known bool) {
 	return history.FlagOf(history.String(text))
 }
 
+// IsFinal reports whether the history marks operation x of v as a read that was made after the store had settled.
+func IsFinal(v *history.View, x int32) bool {
+	if len(v.Hints) == 0 || v.Hints[FinalHint] == nil {
+		return false
+	}
+	isFinal, known := readMark(v.Hints[FinalHint], x)
+	return isFinal && known
+}
+
 // checkMarks refuses a mark that says neither yes nor no. Taken for yes, it would make an early read look like
 // divergence, and taken for no it would hide divergence.
 func (k *key) checkMarks() error {

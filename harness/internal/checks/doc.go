@@ -23,7 +23,7 @@
 // The checks share one time limit, except that the wait for replicas has its own.
 //
 // Where the model allows, the level "eventual" judges final reads that differ, so that divergence is explained and
-// rechecked like any other violation. Lost writes are found by the model's trait Retention.
+// rechecked like any other violation. Package lostwrites finds lost writes, by the model's trait Retention.
 //
 // A broken follower is invisible while the leader answers. replicas.go therefore compares digests from all times by
 // their position, so that no node has to be stopped. While it waits for a node that is behind, it adds no write, which

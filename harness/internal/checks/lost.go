@@ -23,6 +23,7 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
+	"pinyon/internal/lostwrites"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 	"pinyon/internal/traits"
@@ -31,10 +32,10 @@ import (
 // lossCheck follows the acknowledged writes that no final read has accounted for so far.
 type lossCheck struct {
 	*Checks
-	ledger *ledger // nil if losses are not counted
+	book *writeBook // nil if losses are not counted
 	// acknowledged has the writes that are checked, and missing those that no read accounts for, by the number of
 	// their key.
-	acknowledged, missing map[int][]ledgerWrite
+	acknowledged, missing map[int][]lostwrites.Write
 	skipped               int // keys with acknowledged writes about which nothing can be said
 	// silent lists the nodes that answered at first, but stopped while the missing writes were read again.
 	silent []string
@@ -68,14 +69,14 @@ func (c *Checks) mayLoseWrites() bool {
 	return c.Promises.MayLoseWrites || !c.Promises.DurableIsDemanded && damagedBeyondClaim(c.faults, c.Promises.Survives)
 }
 
-// readLedger enters the history so far into a new ledger. If losses cannot be counted, it returns nil and the reason.
-func (c *Checks) readLedger() (book *ledger, whyNot string) {
+// readWrites enters the history so far into a new writeBook. If losses cannot be counted, it returns nil and the reason.
+func (c *Checks) readWrites() (book *writeBook, whyNot string) {
 	claim := c.Work.Claim
-	book = &ledger{
+	book = &writeBook{
 		retention:  workload.ModelEntry(claim.Model).Traits.Retention,
 		realTime:   c.readsAreFresh() || c.runLevel() == "ordered-sequential",
 		clockError: 2 * c.Granularity,
-		keys:       map[string]*keyLedger{},
+		keys:       map[string]*lostwrites.Key{},
 	}
 	switch {
 	case c.Continuous:
@@ -105,20 +106,20 @@ func (c *lossCheck) await(ctx context.Context, found *Findings) {
 	if c.recovering == nil && !c.Continuous {
 		return // the store has had no time to recover
 	}
-	book, whyNot := c.readLedger()
+	book, whyNot := c.readWrites()
 	if book == nil {
 		// A claim is about all of a store's workloads, of which some cannot show a loss.
 		c.noteUnchecked(found, c.Promises.DurableIsDemanded, whyNot)
 		return
 	}
-	c.ledger = book
-	c.acknowledged = map[int][]ledgerWrite{}
+	c.book = book
+	c.acknowledged = map[int][]lostwrites.Write{}
 	for number := range c.Work.KeysUsed() {
 		key := book.key(workload.KeyName(number).Label())
-		writes := key.acknowledgedWrites()
+		writes := key.Acknowledged()
 		switch {
 		case len(writes) == 0:
-		case key.opaque || !c.hasState(number):
+		case key.Opaque || !c.hasState(number):
 			c.skipped++
 		default:
 			c.acknowledged[number] = writes
@@ -130,7 +131,7 @@ func (c *lossCheck) await(ctx context.Context, found *Findings) {
 
 // findMissing starts afresh: a write is missing unless the latest final read at some node accounts for it.
 func (c *lossCheck) findMissing() {
-	c.missing = map[int][]ledgerWrite{}
+	c.missing = map[int][]lostwrites.Write{}
 	for number, writes := range c.acknowledged {
 		c.missing[number] = slices.Clone(writes)
 	}
@@ -163,14 +164,14 @@ func (c *lossCheck) hasState(key int) bool {
 // dropAccounted drops the writes for which the latest final read at some node accounts.
 func (c *lossCheck) dropAccounted() {
 	for number, writes := range c.missing {
-		key := c.ledger.key(workload.KeyName(number).Label())
+		key := c.book.key(workload.KeyName(number).Label())
 		for _, out := range c.readings.byKey[number] {
 			state, ok := c.stateIn(out)
 			if !ok {
 				writes = nil // this node may have any of them
 				break
 			}
-			writes = slices.DeleteFunc(writes, c.ledger.accountsFor(key, state))
+			writes = slices.DeleteFunc(writes, key.AccountsFor(state, c.book.precedes))
 		}
 		c.missing[number] = writes
 		if len(writes) == 0 {
@@ -261,7 +262,7 @@ func (c *lossCheck) awaitMissing(ctx context.Context, found *Findings) {
 
 // conclude puts the count into found, after the last of the final reads.
 func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
-	if c.ledger == nil {
+	if c.book == nil {
 		return
 	}
 	c.awaitAgain(ctx, found)
@@ -269,7 +270,7 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 	for key, writes := range c.missing {
 		// Replicas of a counter that disagree may each hold another part of the sum.
 		states := slices.Collect(maps.Values(c.readings.byKey[key]))
-		if c.ledger.retention == traits.KeepsSum && len(slices.Compact(states)) > 1 {
+		if c.book.retention == traits.KeepsSum && len(slices.Compact(states)) > 1 {
 			c.skipped++
 			continue
 		}
@@ -279,7 +280,7 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 	if c.skipped > 0 {
 		c.noteUnchecked(found, c.Promises.Durable, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
 	}
-	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
+	if c.book.retention == traits.KeepsLatest && !c.book.realTime {
 		c.noteUnchecked(found, c.Promises.DurableIsDemanded, "in keys that have a value, since at the level "+c.runLevel()+
 			" any write may overwrite another; the workload set would show them")
 	}

@@ -20,7 +20,7 @@ import (
 // overwriteGuard decides which registers may be overwritten. A nil *overwriteGuard permits all.
 type overwriteGuard struct {
 	*Checks
-	ledger *ledger
+	book *writeBook
 	// The guard gives in at the time until, but not before it has refused minRounds times, so that a stall of this
 	// machine cannot use up the wait.
 	until    int64
@@ -43,7 +43,7 @@ func (r *recoveryWait) protectRegisters() *overwriteGuard {
 	if r.readsAreFresh() || !r.Work.MayOverwrite() {
 		return nil
 	}
-	book, _ := r.readLedger() // lossCheck reports why there is none
+	book, _ := r.readWrites() // lossCheck reports why there is none
 	if book == nil {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (r *recoveryWait) protectRegisters() *overwriteGuard {
 	if r.Promises.MayLoseWrites {
 		wait = min(wait, int64(convergenceGrace))
 	}
-	return &overwriteGuard{Checks: r.Checks, ledger: book, until: r.began + wait, overwritten: map[history.Value]bool{}}
+	return &overwriteGuard{Checks: r.Checks, book: book, until: r.began + wait, overwritten: map[history.Value]bool{}}
 }
 
 // permits reports whether a key may be overwritten now, and assumes that it then is. states has what each node has just
@@ -61,9 +61,9 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 	if g == nil || g.overwritten[key] {
 		return true
 	}
-	entry := g.ledger.key(key.Label())
-	acknowledged := entry.acknowledgedWrites()
-	if entry.opaque || len(acknowledged) == 0 {
+	entry := g.book.key(key.Label())
+	acknowledged := entry.Acknowledged()
+	if entry.Opaque || len(acknowledged) == 0 {
 		return true
 	}
 	states = slices.DeleteFunc(states, func(state history.Value) bool { return state == history.Absent })
@@ -71,7 +71,7 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 	// It is not enough that one node has the writes, since that may be a deposed primary which will roll them back.
 	allShow := true
 	for _, state := range states {
-		accounts := g.ledger.accountsFor(entry, state)
+		accounts := entry.AccountsFor(state, g.book.precedes)
 		allShow = allShow && algo.All(acknowledged, accounts)
 		missing = slices.DeleteFunc(missing, accounts)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/lostwrites"
 )
 
 // A deposed primary still shows a write in its first final read, and rolls it back while the nodes converge.
@@ -19,8 +20,8 @@ func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 	l.readings.byKey = map[int]map[string]history.Value{0: {"n1": withWrite, "n2": without}}
 	c := &lossCheck{
 		Checks:       l,
-		ledger:       newTestLedger("set", true),
-		acknowledged: map[int][]ledgerWrite{0: {{value: history.Int(7), acknowledged: true}}},
+		book:         newTestLedger("set", true),
+		acknowledged: map[int][]lostwrites.Write{0: {{Value: history.Int(7), Acknowledged: true}}},
 	}
 	c.findMissing()
 	if len(c.missing) > 0 {

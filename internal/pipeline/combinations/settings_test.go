@@ -57,6 +57,7 @@ var settings = []setting{
 	{flag: "engine", option: "Engine", engineOption: "Engine"},
 	{flag: "split", option: "NoSplit", engineOption: "NoSplit"},
 	{flag: "anomalies", option: "Anomalies"},
+	{flag: "durable", option: "Durable", whyNoFlag: "it needs final reads, which package lostwrites simulates"},
 	{flag: "staleness", option: "Staleness"},
 	{flag: "fail-fast", option: "FailFast", engineOption: "FailFast"},
 	{flag: "budget", option: "Budget", engineOption: "Timeout"},

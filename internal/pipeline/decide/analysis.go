@@ -34,6 +34,7 @@ func (c *Check) Analyse(a models.Analysis) error {
 	}
 	s.View.Hints = nil // no oracle uses them, so reports must not show them
 	c.Findings = result.Findings
+	c.Losses = result.Losses
 	c.Guesser = s.Guesses
 	c.Subject = s
 	rep.Subject = s

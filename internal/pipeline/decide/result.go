@@ -6,6 +6,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/lostwrites"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/internal/coverage"
@@ -46,11 +47,12 @@ type Details struct {
 	Calls coverage.Calls
 	About *history.About
 
-	Bound        *spec.Subject    // the history with its model, before Options.Resume
-	Guesser      guessed.Guesser  // of the model or the analysis; may be nil
-	RivalModels  []string         // fit the history as well as the inferred model
-	Findings     []models.Finding // of an analysis
-	DecodingTime time.Duration    // how long it took to bind the history to its model
+	Bound        *spec.Subject                // the history with its model, before Options.Resume
+	Guesser      guessed.Guesser              // of the model or the analysis; may be nil
+	RivalModels  []string                     // fit the history as well as the inferred model
+	Findings     []models.Finding             // of an analysis
+	Losses       map[string]lostwrites.Losses // of an analysis, by key; may be nil
+	DecodingTime time.Duration                // how long it took to bind the history to its model
 }
 
 // Warn adds warnings to the verdict.

@@ -78,6 +78,9 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 	if how.PendingExpires < 0 {
 		return pipeline.Failed(title, errs.Usagef("--pending-expires cannot be negative"))
 	}
+	if o.Durable {
+		return pipeline.Failed(title, errs.Usagef("--durable needs the final reads, so check the finished history without --follow"))
+	}
 	tails, err := openTails(path, &o)
 	for _, t := range tails {
 		defer t.close()

@@ -37,6 +37,7 @@ type Options struct {
 	MaxStaleness string // a bound such as "2s" or "3", in place of Level
 	Oracles      []string
 	Require      []string        // conditions for a pass, such as "ok(put) > 100"
+	Durable      bool            // a lost write is a violation
 	Allow        []string        // the codes of the warnings that a verdict may have
 	Definitions  definitions.Set // definitions that are already loaded; they win over the names
 

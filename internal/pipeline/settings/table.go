@@ -33,6 +33,7 @@ const (
 	aboutKey                             // checking only one key
 	aboutMeasurements                    // what to find out beside the verdict
 	aboutRequirements                    // what must have happened for a pass
+	aboutDurability                      // whether the final reads must have every write
 	aboutSearch                          // how to search for an order
 	aboutFollowing                       // how to follow a growing history
 )
@@ -114,6 +115,7 @@ var settings = []setting{
 	{"Options.Require", "--require", aboutRequirements,
 		func(g given) bool { return !algo.All(g.Require, remark.IsComplete) }}, // every check can be complete
 	{"Options.Allow", "--allow", aboutRequirements, func(given) bool { return false }}, // every check can have warnings
+	{"Options.Durable", "--durable", aboutDurability, func(g given) bool { return g.Durable }},
 	{"Options.Key", "--key", aboutKey, func(g given) bool { return g.Key != nil }},
 	{"Options.Ignore", "--ignore", aboutIgnoring, func(g given) bool { return len(g.Ignore) > 0 }},
 

@@ -24,7 +24,7 @@ const (
 	// aboutReading are the topics that make a history of a file, and aboutChecking those that ask a question about it.
 	aboutReading  = aboutFiles | aboutValues | aboutIgnoring | aboutTimes | aboutTimeouts
 	aboutChecking = aboutLevel | aboutClaim | aboutNoOracles | aboutKey | aboutMeasurements | aboutRequirements |
-		aboutSearch | aboutTimeouts | aboutSessions
+		aboutSearch | aboutTimeouts | aboutSessions | aboutDurability
 )
 
 // The ways in.
@@ -32,8 +32,9 @@ var (
 	FromFile   = Taker{Name: "a file", takes: aboutReading | aboutChecking}
 	FromMemory = Taker{Name: "a history in memory", takes: aboutValues | aboutIgnoring | aboutTimes | aboutChecking}
 	FromGo     = Taker{Name: "a typed history", takes: aboutTimes | aboutChecking}
-	// FromRecorder takes nothing about times, since a recorder orders its events by a counter.
-	FromRecorder = Taker{Name: "a recorder", takes: aboutChecking}
+	// FromRecorder takes nothing about times, since a recorder orders its events by a counter. Nor does it take
+	// durability, since it explains a violation by its operations.
+	FromRecorder = Taker{Name: "a recorder", takes: aboutChecking &^ aboutDurability}
 	// FromWindows is how package follow checks a growing history while it discards old operations. With any other
 	// setting, it keeps the whole history, and checks that as a file or in memory.
 	FromWindows = Taker{
@@ -50,7 +51,7 @@ var (
 	ByModel    = Taker{Name: "a model", takes: aboutReading | aboutChecking}
 	ByAnalysis = Taker{
 		Name:  "an analysis, which has its own rules instead of a level, oracles and a search",
-		takes: aboutReading | aboutNoOracles | aboutKey | aboutRequirements | aboutSessions,
+		takes: aboutReading | aboutNoOracles | aboutKey | aboutRequirements | aboutSessions | aboutDurability,
 	}
 )
 

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/lostwrites"
 	"pinyon/internal/opname"
 	"pinyon/internal/reading"
 	"pinyon/internal/traits"
@@ -87,6 +88,9 @@ type Result struct {
 	// Output returns the decoded output of operation i, or nil if it has none that the analysis uses. Output itself
 	// may be nil.
 	Output func(i int) any
+	// Losses has, by key, the acknowledged writes that are gone at the end although the rules of the analysis hold. Its
+	// operations are positions in the history's Ops. It may be nil. Its type is not public, and may change.
+	Losses map[string]lostwrites.Losses
 }
 
 // ResultPart is the answer for one key.

@@ -39,7 +39,8 @@ func counterFinal() Analysis {
 			"return the sum of the acknowledged adds and of some pending ones. Other reads may return anything.",
 		Initial: "The counter starts at 0. To change that, give --init an integer.",
 		Traits: traits.Of{
-			Family: traits.Counter, Updates: counterUpdates, Workload: traits.Workload{Converging: true},
+			FindsLosses: true,
+			Family:      traits.Counter, Updates: counterUpdates, Workload: traits.Workload{Converging: true},
 			Inference: traits.Inference{
 				Checker: ":final-reads", // marks the results of Maelstrom's checker
 				Tests:   []string{"g-counter", "pn-counter"},

@@ -17,6 +17,7 @@ func queueAnalysis(
 ) Analysis {
 	a = perKey(a, ops, nil) // only for the descriptions of the operations, since Run is replaced
 	a.Traits.Updates = []string{"enqueue"}
+	a.Traits.FindsLosses = true
 	a.Traits.Workload = traits.Workload{Unique: true, Remains: true}
 	a.Run = func(h *history.Raw, o decode.Options) (*Result, error) {
 		rewritten := decode.Reading{History: h, Options: o}

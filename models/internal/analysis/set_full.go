@@ -47,6 +47,7 @@ func setAnalysis(a Analysis, judge func(*object[decode.ElementIn, taken], setHis
 		}
 	})
 	a.Traits.NilIsEmpty, a.Traits.Updates = true, []string{"add"}
+	a.Traits.FindsLosses = true
 	run := a.Run
 	a.Run = func(h *history.Raw, o decode.Options) (*Result, error) {
 		if h.Header.NilReadAssumed {

@@ -15,6 +15,8 @@ package analysis
 //   - that no consumer group moved past a record (stream_groups.go);
 //   - that a group reads back the offsets that it committed (stream_commits.go);
 //   - that no acknowledged record stayed unseen although a consumer read to the end (stream_unseen.go).
+//
+// It also counts the records that were delivered, but are gone at the end (stream_durable.go).
 
 import (
 	"cmp"
@@ -22,6 +24,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/lostwrites"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -124,6 +127,7 @@ type consumerRun struct {
 // judge runs all checks, once the history has been read.
 func (s *streams) judge() *Result {
 	r := &Result{Kind: spec.Vacuous, Reason: "nothing was sent or received", Counts: s.counts}
+	r.Losses = map[string]lostwrites.Losses{}
 	var ledgers []*ledger
 	s.reconcileAll()
 	s.checkCycles()
@@ -141,6 +145,7 @@ func (s *streams) judge() *Result {
 		runsOf := p.runsByGroup()
 		s.checkGroups(p, runsOf, withoutOffset)
 		unread[p] = s.checkUnseen(p, withoutOffset)
+		r.Losses[p.part.Key] = s.losses(p, slotOf)
 		// whether any query of a group's offset followed a commit
 		commitsTested := s.checkCommits(p, runsOf)
 		if !commitsTested && len(p.reads) == 0 {

@@ -96,24 +96,6 @@
   new: 'false'
   test: TestNodeThatIsDownBehindAProxyMayHaveALostWrite
 
-- rule: A write that a later one overwrote is not lost.
-  file: lost_ledger.go
-  old: 'lastReturn >= w.call-l.clockError'
-  new: 'false'
-  test: TestLedgerAgainstSimulatedStore
-
-- rule: A counter that has reached its sum has lost nothing.
-  file: lost_ledger.go
-  old: 'sum >= w.sum'
-  new: 'sum > w.sum'
-  test: TestLedgerAgainstSimulatedStore
-
-- rule: An element that a node has is not lost.
-  file: lost_ledger.go
-  old: 'present[w.value]'
-  new: 'false && present[w.value]'
-  test: TestLedgerAgainstSimulatedStore
-
 - rule: The test of recovery spares a register that looks lost.
   file: lost_probe.go
   old: 'if !allShow && ('

@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/lostwrites"
 )
 
 // A simulated store acknowledges some writes without applying them, and leaves others pending. The ledger must find
@@ -55,8 +56,8 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 				state, want = applied[len(applied)-1], droppedLast
 			}
 			got := 0
-			for _, w := range book.key("k0").writes {
-				if w.acknowledged && !book.accountsFor(book.key("k0"), state)(w) {
+			for _, w := range book.key("k0").Acknowledged() {
+				if !book.key("k0").AccountsFor(state, book.precedes)(w) {
 					got++
 				}
 			}
@@ -67,8 +68,8 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 	}
 }
 
-func newTestLedger(model string, realTime bool) *ledger {
-	return &ledger{retention: workload.ModelEntry(model).Traits.Retention, realTime: realTime, keys: map[string]*keyLedger{}}
+func newTestLedger(model string, realTime bool) *writeBook {
+	return &writeBook{retention: workload.ModelEntry(model).Traits.Retention, realTime: realTime, keys: map[string]*lostwrites.Key{}}
 }
 
 // Four transactions run one after the other, and each writes two values to one key. The first two commit, the third
@@ -104,13 +105,13 @@ func TestLedgerOfTransactions(t *testing.T) {
 		}
 		key := book.key(workload.KeyName(0).Label())
 		got := 0
-		for _, w := range key.writes {
-			if w.acknowledged && !book.accountsFor(key, c.state)(w) {
+		for _, w := range key.Acknowledged() {
+			if !key.AccountsFor(c.state, book.precedes)(w) {
 				got++
 			}
 		}
-		if got != c.want || key.opaque {
-			t.Errorf("%s of %s: %d lost writes, want %d (opaque: %v)", c.name, c.model, got, c.want, key.opaque)
+		if got != c.want || key.Opaque {
+			t.Errorf("%s of %s: %d lost writes, want %d (opaque: %v)", c.name, c.model, got, c.want, key.Opaque)
 		}
 	}
 }
