@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -18,6 +19,7 @@ func (d *document) findDuplicates(v *history.View, r *order.Rules, s scope) {
 		return
 	}
 	groups := s.within(v)
+	isPosition := d.orderBy != nil && len(algo.Minus(names, partNames(d.orderBy.write))) == 0
 	type value struct {
 		group int32
 		num   int64  // of one hint that is an integer
@@ -48,8 +50,8 @@ func (d *document) findDuplicates(v *history.View, r *order.Rules, s scope) {
 		} else if d.inOneBatch(v, j, i) {
 			continue
 		} else if !v.Siblings(j, i) { // the parts of one write, such as of a clear of all keys, share its hints
-			shared := describeHints(v, i, names)
-			r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", shared), j, i)
+			words := fmt.Sprintf("both writes were acknowledged with %s, which must be unique", describeHints(v, i, names))
+			r.Findings = append(r.Findings, order.Finding{Ops: []int32{j, i}, Words: words, SharesPosition: isPosition})
 		}
 	}
 }

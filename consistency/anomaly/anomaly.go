@@ -61,6 +61,7 @@ type Anomaly struct {
 	DoubtsModel bool `json:"-"`
 
 	adviceKinds
+	cases *story.Cases // see ReplayedExtent
 
 	_ struct{}
 }

@@ -7,7 +7,8 @@
 //
 // # How it works
 //
-// If hints sort the operations, it replays them, and finds the single changes with which all results fit.
+// If hints sort the operations, it replays them. It looks for one cause of all wrong results, such as a log that was
+// rolled back, and then for the single changes with which all results fit.
 //
 // Otherwise, unless a late replica explains all results, it reduces the history to a core: a small part of it that is a
 // violation by itself. It then tries patterns on the core in a fixed order, such as a value that nobody wrote, or one

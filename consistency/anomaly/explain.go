@@ -49,6 +49,7 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	}
 	s := patterns.Tell(cores.NewExplorer(shared, b, p))
 	causes.AddRoomInLog(s)
+	causes.CountWrongResults(s)
 	origins.SuggestInitialValue(s)
 	// Each of these is nil once it has been used, also for whoever copies the Recording.
 	c.Revive = shared.Revive

@@ -3,20 +3,20 @@ package anomaly
 // This file says when an anomaly began, how often it showed, and whether it outlasted the fault before it. An Anomaly
 // cannot tell, because its core is one case, chosen for being small.
 //
-// The cases come from the first of three sources that applies. Stale reads are all measured (internal/scope/ages.go).
-// Anomalies of transactions are listed by a census. Of any other anomaly, only the cases that were explained are known.
+// The cases come from the first of four sources that applies. Stale reads are all measured (internal/scope/ages.go).
+// A replay along the hints finds all lost writes or wrong results. Anomalies of transactions are listed by a census.
+// Of any other anomaly, only the cases that were explained are known.
 // Each case is represented by one operation, and happens when that operation returns.
 
 import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/faults"
+	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/budget"
-	"pinyon/engine/history"
 	"pinyon/internal/algo"
 )
 
@@ -26,6 +26,10 @@ type Extent struct {
 	// Under a bound on staleness, only the reads beyond the bound count.
 	Name  Name `json:"name"`
 	Count int  `json:"count"`
+	// Unit says what a replay along the hints has counted, such as "lost write", and IDs has the id of each. Both are
+	// empty if the cases come from another source.
+	Unit string  `json:"unit,omitempty"`
+	IDs  []int64 `json:"operations,omitempty"`
 	// Complete is false if there may be more cases, which may also be earlier than First or later than Last.
 	Complete bool        `json:"complete"`
 	Nodes    []NodeCount `json:"nodes"` // the node with the most cases first; empty if nodes were not recorded
@@ -86,18 +90,24 @@ func byEnd(a, b Op) int { return cmp.Or(cmp.Compare(a.End(), b.End()), cmp.Compa
 
 // ForbiddenReads returns the reads that are staler than the level allows, as positions in the Subject's View. It
 // returns nil if the level sets no such limit, or if the reads cannot be measured.
-func (c *Case) ForbiddenReads(ctx context.Context) (forbidden []int32) {
+func (c *Case) ForbiddenReads(ctx context.Context) []int32 {
 	b, end := budget.Start(ctx, 0, 0, 0)
 	defer end()
 	c.shared.Budget = b
-	reads := c.current().MeasureReads()
-	for x, age := range reads.Ages {
-		lag := history.Lag{Time: time.Duration(age.Time), Versions: int64(age.Versions)}
-		if age.Versions > 0 && lag.Exceeds(reads.Allowed) {
-			forbidden = append(forbidden, int32(x))
-		}
+	return c.current().MeasureReads().Forbidden
+}
+
+// ReplayedExtent returns the extent of a, if a replay along the hints has found its other cases. Otherwise it returns
+// nil. c must have explained a.
+func (c *Case) ReplayedExtent(a *Anomaly) *Extent {
+	if a.cases == nil {
+		return nil
 	}
-	return forbidden
+	extent := c.extentOf(a.Name, algo.Map(a.cases.Ops, c.outline))
+	extent.Unit = a.cases.Unit
+	extent.Complete = a.cases.IsComplete
+	extent.IDs = algo.Map(a.cases.Ops, func(x int32) int64 { return story.Describe(c.Subject, x).ID })
+	return extent
 }
 
 // StaleExtent returns the extent of the stale reads that the level forbids, if a is about such reads. Otherwise, or if
@@ -125,7 +135,7 @@ func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
 		if v.Invoke[x] <= extent.Last.End() || !served[v.NodeName[v.Node[x]]] {
 			continue
 		}
-		switch reads.Ages[x].Sight { // a refused compare-and-set, for one, is neither of these
+		switch reads.SightOf(x) { // a refused compare-and-set, for one, is neither of these
 		case consistency.Measured:
 			*extent.LaterReads++
 		case consistency.Unsettled:

@@ -16,6 +16,7 @@ const (
 	Inversion         Name = taxonomy.Inversion
 	Disagreement      Name = taxonomy.Disagreement
 	Divergence        Name = taxonomy.Divergence
+	DivergedReplica   Name = taxonomy.DivergedReplica
 	LostUpdate        Name = taxonomy.LostUpdate
 	Race              Name = taxonomy.Race
 	LostWrite         Name = taxonomy.LostWrite

@@ -32,6 +32,7 @@ func write(s *story.Story) *Anomaly {
 	a.Facts = publicFacts(s.Facts)
 	a.Causes = s.Causes
 	a.Stale = s.Stale
+	a.cases = s.Cases
 	a.Tried = history.Readable(s.Tried)
 	if s.Bound != nil {
 		a.Title += ": " + s.Detail
@@ -86,6 +87,7 @@ func write(s *story.Story) *Anomaly {
 	a.Size = len(a.Needs)
 	switch {
 	case s.Facts != nil: // they say how much of the history they cover
+	case s.IsAboutAllCases: // the Extent counts them
 	case s.Cells == nil:
 		a.Omitted = omitted(e, a.Size, len(a.Ops))
 	case len(s.Ops) > len(a.Ops): // the rest of the core only supplies values

@@ -4,6 +4,7 @@ package report
 // an anomaly.Extent, and puts the result into words.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -46,10 +47,11 @@ func (in *Input) Extent() *anomaly.Extent {
 func (in *Input) findExtent(a *anomaly.Anomaly, hasFaults bool) (extent *anomaly.Extent) {
 	x := in.explanations()
 	x.spend(in.Context, func(ctx context.Context) {
-		if !blamesHints(a) {
+		replayed := x.of.ReplayedExtent(a)
+		if !blamesHints(a) && (replayed == nil || a.Name == anomaly.StaleRead) {
 			extent = x.of.StaleExtent(ctx, a)
 		}
-		if extent != nil {
+		if extent = cmp.Or(extent, replayed); extent != nil {
 			return
 		}
 		census := in.Census
@@ -152,10 +154,13 @@ func (in *Input) wordsFor(extent *anomaly.Extent) extentWords {
 	x := in.explanations()
 	w := extentWords{Extent: extent, clock: in.Clock(), isByKey: x.extentIsByKey}
 	switch bound, _ := x.of.Level.StalenessBound(); {
+	case extent.Unit != "":
+		w.one = extent.Unit
+		w.many = extent.Unit + "s"
 	case extent.LaterReads == nil: // the reads were not measured
 		w.one = "case of this anomaly"
 		w.many = "cases of this anomaly"
-	case bound != nil:
+	case bound != nil || in.Anomaly(in.FirstViolation()).Bound != nil:
 		w.one = "read beyond the bound"
 		w.many = "reads beyond the bound"
 		w.adjective = "beyond the bound"

@@ -159,6 +159,8 @@ type Finding struct {
 	Measure func() (lag history.Lag, first int32)
 	// AgainstValues says that the hints contradict what the operations wrote and read, rather than each other.
 	AgainstValues bool
+	// SharesPosition says that Ops are two writes with one position, which the store should give out only once.
+	SharesPosition bool
 	// Anomaly names a violation that the check has found by comparing exact Positions. An oracle leaves it empty.
 	Anomaly string
 }

@@ -12,6 +12,7 @@ const (
 	Inversion         = "new-old inversion"
 	Disagreement      = "reads disagree"
 	Divergence        = "replicas diverge"
+	DivergedReplica   = "diverged replica"
 	LostUpdate        = "lost update"
 	Race              = "race"
 	LostWrite         = "lost write"
@@ -56,6 +57,8 @@ var Table = []Kind{
 		Meaning: "Two reads after two writes differ on which write was last."},
 	{Name: Divergence, Breaks: "eventual",
 		Meaning: "The settled reads of a key disagree, and no pending write explains the difference."},
+	{Name: DivergedReplica, Breaks: AnyLevel,
+		Meaning: "The results of a node do not fit the log at the positions that it reports, while those of another node do."},
 	{Name: LostUpdate, Breaks: "linearizable",
 		Meaning: "An update built on a state that another had replaced, or left no trace."},
 	{Name: Race, Breaks: "linearizable",

@@ -1,8 +1,8 @@
 package causes
 
 // This file explains a violation in a history whose hints sort the operations. The order is then known, so there is no
-// need to search for a small core. A replay along the hints finds the first result that does not fit, and the single
-// changes that would make all results fit.
+// need to search for a small core. A replay along the hints finds all results that do not fit (damage.go). Unless one
+// cause accounts for them all, it goes back to the first, and finds the single changes that would make all results fit.
 
 import (
 	"slices"
@@ -24,8 +24,13 @@ import (
 
 // AlongHints returns the story of the violation, or nil unless the hints place all writes and the impossible result.
 func AlongHints(e *cores.Explorer) (s *story.Story) {
+	if damage := damageOf(e); damage != nil {
+		if s = tellDamage(e, damage); s != nil {
+			return s
+		}
+	}
 	clock := walk.SortingClock(e.Hints)
-	if clock == nil || e.Case.Finds != nil || e.Subject.Transactional {
+	if clock == nil || !isByResults(e) || e.Case.Finds != nil || e.Subject.Transactional {
 		return nil
 	}
 	writes := algo.Filter(e.Pool, func(x int32) bool { return e.IsUpdate(x) && e.Completed(x) })
@@ -49,6 +54,14 @@ func AlongHints(e *cores.Explorer) (s *story.Story) {
 		}
 	})
 	return s
+}
+
+// isByResults reports whether it takes results to show the violation, and not only hints and times.
+func isByResults(e *cores.Explorer) bool {
+	if len(e.Findings) > 0 {
+		return algo.All(e.Findings, func(f order.Finding) bool { return f.Anomaly == taxonomy.Disagreement })
+	}
+	return !e.IsByOrder() && !e.IsBeyondBound()
 }
 
 // replay is a diagnosis whose longest order follows the hints.

@@ -173,11 +173,16 @@ func ownModel(e *cores.Explorer) (m model) {
 		m.failed = origins.FailedBefore(e, all, slices.MaxFunc(e.Pool, e.ByReturn))
 		order.SortBy(m.failed, all.View.Call)
 	}
-	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(m.failed))
-	clear(isUnanswered[:len(ops)])
-	m.own = subject.Machine(e.Context, subject.Cut(slices.Concat(ops, ops, m.failed), isUnanswered), false)
+	m.own = machineOf(e, subject, ops, m.failed)
 	m.machine = m.own
 	return m
+}
+
+// machineOf returns a Machine as repair.Problem describes it, for positions in the View of a subject.
+func machineOf(e *cores.Explorer, subject *spec.Subject, ops, failed []int32) spec.Machine {
+	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(failed))
+	clear(isUnanswered[:len(ops)])
+	return subject.Machine(e.Context, subject.Cut(slices.Concat(ops, ops, failed), isUnanswered), false)
 }
 
 // editableModel is ownModel, with an editor if the model accepts edited states.

@@ -90,6 +90,14 @@ func (e *Explorer) Suspects() []int32 {
 	return algo.Filter(opset.Union(ops), func(x int32) bool { return x >= 0 })
 }
 
+// IsByOrder reports whether the engine has found a contradiction in hard order, or in the hints.
+func (e *Explorer) IsByOrder() bool {
+	return e.Proof.Kind == spec.ProofHints || e.Proof.Kind == spec.ProofCycle
+}
+
+// IsBeyondBound reports whether the engine has measured a read that is staler than a bound allows.
+func (e *Explorer) IsBeyondBound() bool { return e.Proof.Finding != nil && e.Proof.Finding.Lag != nil }
+
 // Certain reports whether x completed, and does not count as pending in the core.
 func (e *Explorer) Certain(x int32) bool { return e.Completed(x) && !opset.Has(e.Core.InFlight, x) }
 

@@ -17,7 +17,6 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/transactions"
 	"pinyon/engine"
-	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -66,7 +65,7 @@ const (
 
 // table has the patterns in the order in which they are tried.
 var table = []pattern{
-	{name: "replay along the hints", stage: sorted, when: isByResults, tell: causes.AlongHints},
+	{name: "replay along the hints", stage: sorted, tell: causes.AlongHints},
 
 	{name: "broken guarantee", stage: promised, when: mayBeAboutSessions, tell: staleness.BrokenGuarantee},
 
@@ -78,7 +77,7 @@ var table = []pattern{
 	{name: "beyond an oracle's bound", stage: proved, tell: staleness.ByHints},
 	{name: "no convergence", stage: proved, tell: proofs.Convergence},
 	{name: "finding of an analysis", stage: proved, when: isByAnalysis, tell: proofs.Finding},
-	{name: "contradictory order", stage: proved, when: isByOrder, tell: proofs.Contradiction},
+	{name: "contradictory order", stage: proved, when: (*cores.Explorer).IsByOrder, tell: proofs.Contradiction},
 	{name: "finding of a solver", stage: proved, when: hasFinding, tell: proofs.RevisionViolation},
 	{name: "custom model", stage: proved, when: hasUnknownOperations, tell: causes.Diagnose},
 
@@ -148,11 +147,9 @@ func restsOnExpiry(e *cores.Explorer) bool {
 	return p.Explain != nil && p.Explain.Configurations != nil && e.Stuck >= 0 && !p.NeedsNoExpiry
 }
 
-func isBeyondBound(e *cores.Explorer) bool { return hasFinding(e) && e.Proof.Finding.Lag != nil }
-
 // mayBeAboutSessions is false if the engine has found a read beyond the bound, or hints that contradict each other.
 func mayBeAboutSessions(e *cores.Explorer) bool {
-	return !isBeyondBound(e) && e.Proof.Kind != spec.ProofHints
+	return !e.IsBeyondBound() && e.Proof.Kind != spec.ProofHints
 }
 
 // needsLateReads reports whether it takes a check with late reads to recognize a late replica. Other patterns do that
@@ -160,7 +157,7 @@ func mayBeAboutSessions(e *cores.Explorer) bool {
 // locks, containers and caches, and at levels whose writes need not follow real time.
 func needsLateReads(e *cores.Explorer) bool {
 	switch {
-	case e.IsUnexamined, hasFinding(e), isByOrder(e):
+	case e.IsUnexamined, hasFinding(e), e.IsByOrder():
 		return false
 	case restsOnExpiry(e), hasUnknownOperations(e):
 		return true
@@ -172,26 +169,14 @@ func needsLateReads(e *cores.Explorer) bool {
 
 // isStuckInService reports whether the model has keys on demand, and the engine has a legal order that ends too early.
 func isStuckInService(e *cores.Explorer) bool {
-	return e.Subject.OnDemand && e.Stuck >= 0 && !e.IsUnexamined && !isByOrder(e)
+	return e.Subject.OnDemand && e.Stuck >= 0 && !e.IsUnexamined && !e.IsByOrder()
 }
 
-// isByResults reports whether it takes results to show the violation, and not only hints and times.
-func isByResults(e *cores.Explorer) bool {
-	if len(e.Findings) > 0 {
-		return algo.All(e.Findings, func(f order.Finding) bool { return f.Anomaly == taxonomy.Disagreement })
-	}
-	return !isByOrder(e) && !isBeyondBound(e)
-}
-
-func isByValues(e *cores.Explorer) bool { return !hasFinding(e) && !isByOrder(e) }
+func isByValues(e *cores.Explorer) bool { return !hasFinding(e) && !e.IsByOrder() }
 
 func hasFinding(e *cores.Explorer) bool { return e.Proof.Finding != nil }
 
 func isByAnalysis(e *cores.Explorer) bool { return e.Case.Finds != nil && hasFinding(e) }
-
-func isByOrder(e *cores.Explorer) bool {
-	return e.Proof.Kind == spec.ProofHints || e.Proof.Kind == spec.ProofCycle
-}
 
 func hasUnknownOperations(e *cores.Explorer) bool { return !e.IsUnexamined && !causes.SuitsPatterns(e) }
 

@@ -3,7 +3,8 @@
 // [New] starts from the longest legal order of the whole history, in which every completed operation has its recorded
 // result. That gives the facts: the states, and the operations that cannot come next.
 //
-// If hints sort the operations, a [Replay] follows them. It tries one fault at a time (replay.go).
+// If hints sort the operations, a [Replay] follows them. It goes on past every wrong result (course.go), or stops
+// at the first, and tries one fault at a time (replay.go).
 //
 // Otherwise [Diagnosis.Causes] tests hypotheses. A bug is in the code, so it strikes again and again. A [Hypothesis]
 // is therefore a kind of fault and the name of an operation, such as "topup is sometimes lost". Its search lets any call of

@@ -103,7 +103,7 @@ func (d *Diagnosis) step(state, op int32) []int32 {
 
 // Why returns the model's reason to refuse op in a state. It is "" if op is legal there, or if the model gives none.
 func (d *Diagnosis) Why(state, op int32) (why string) {
-	if !d.isSpent() || state == d.State() {
+	if !d.isSpent() || d.longest != nil && state == d.State() {
 		d.Spend(d.stepWork)
 		d.guard(func() { why = spec.WhyRefused(d.Machine, state, op) })
 	}

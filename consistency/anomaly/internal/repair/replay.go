@@ -84,6 +84,8 @@ type change struct {
 	// unless isAfter is set.
 	extra   int32
 	isAfter bool
+	// isWrong marks further operations, whose results are known to be wrong. They take effect all the same.
+	isWrong map[int32]bool
 }
 
 var noChange = change{at: -1}
@@ -91,6 +93,8 @@ var noChange = change{at: -1}
 // nextWith is Next for a history that has the change c.
 func (d *Diagnosis) nextWith(c change, state, op int32) (next []int32) {
 	switch {
+	case c.isWrong[op]:
+		return []int32{d.afterWrongResult(state, op)}
 	case op != c.at:
 		return d.Next(state, op)
 	case c.kind == WrongResult:

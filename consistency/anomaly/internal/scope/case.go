@@ -34,6 +34,9 @@ type Case struct {
 	Diagnoses        int // how often package causes has begun a search
 	DetailsInVain    int // how many of the checks that an explanation can do without have run out of work
 
+	Damage *Damage // nil until package causes has replayed the Log
+
+	log   *Log               // see Log
 	keys  map[string][]int32 // positions in the Subject's View
 	reads *Measurement       // see MeasureReads
 }

@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
 
@@ -27,13 +28,18 @@ type Link struct {
 // HardLink is the link of a, which precedes b.
 func HardLink(sc *scope.Scope, a, b int32) Link {
 	why := sc.Reason(a, b)
-	source := scope.SourceOf(why)
-	switch source {
+	switch scope.SourceOf(why) {
 	case scope.RealTime:
 		return RealTimeLink(sc, a, b)
 	case scope.Session:
 		return SessionLink(a, b, sc.Client(a))
 	}
+	return LinkBy(why, a, b)
+}
+
+// LinkBy is the link of a, which precedes b in a relation that gives its own reasons.
+func LinkBy(why *order.Source, a, b int32) Link {
+	source := scope.SourceOf(why)
 	return Link{From: a, To: b, Source: source, Short: string(source),
 		Why: wording.Clip(why.Name+": "+why.Why(a, b), 4*wording.MaxQuoted)}
 }

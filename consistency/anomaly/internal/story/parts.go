@@ -18,6 +18,13 @@ type Bound struct {
 	Whole       bool
 }
 
+// Cases are the cases of an anomaly on all keys.
+type Cases struct {
+	Ops        []int32 // positions in the Subject's View
+	Unit       string  // what one of them is, such as "lost write"
+	IsComplete bool
+}
+
 // Facts describe the end of the longest legal order that was found for one object.
 type Facts struct {
 	Explained, Results int

@@ -39,6 +39,9 @@ type Story struct {
 	Tried       string  // a sentence that lists the causes which were tested
 	Overlap     []int32 // two calls that seem to have raced, or nil
 	Bound       *Bound  // its After is a position
+	Cases       *Cases  // nil unless a replay has found the other cases of the anomaly
+	// IsAboutAllCases says that Ops are only examples of the Cases, so that no small core was looked for.
+	IsAboutAllCases bool
 	// When a long text is shortened, it keeps the words of About, or else the place where it differs from Reason, which
 	// is usually the model's reason to refuse the culprit.
 	About, Reason string
