@@ -420,3 +420,32 @@ func TestOmittedTiesAreMentioned(t *testing.T) {
 		t.Errorf("the draft should mention ties:\n%s", draft)
 	}
 }
+
+// Where the initial value is also written, reads_from cannot tell what a read of version 0 saw. A check would then be
+// vacuous.
+func TestASuggestionPassesItsOwnHistory(t *testing.T) {
+	lines := usual.run(0, func(s state) hints { return hints{"index": s.revision, "version": s.version} })
+	for i := range lines {
+		if lines[i].F == "get" && lines[i].Out == nil {
+			lines[i].Out = 1
+		}
+	}
+	startingAtOne := func() pinyon.Options {
+		o := options(lines)
+		o.Init = history.Int(1)
+		return o
+	}
+	s, err := Suggest(t.Context(), "-", startingAtOne())
+	if err != nil {
+		t.Fatal(err)
+	}
+	oracle, err := oracles.Load("o.yaml", []byte(s.YAML))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := startingAtOne()
+	o.Definitions.Oracles = []order.Oracle{oracle}
+	if r, err := pinyon.CheckFile(t.Context(), "-", o); err != nil || r.Kind != pinyon.Consistent {
+		t.Errorf("%s%v, %v", s.YAML, r, err)
+	}
+}

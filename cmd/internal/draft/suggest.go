@@ -275,7 +275,7 @@ func (s *suggester) clocks(c *candidate, hard []order.Source) []*order.Clock {
 }
 
 // hardOrderIfPasses checks the history with the candidate as its oracle. It returns the candidate's hard order
-// if the history is consistent, and otherwise nil.
+// if the history is consistent and all of the oracle was applied, and otherwise nil.
 func (s *suggester) hardOrderIfPasses(ctx context.Context, c *candidate) []order.Source {
 	o, hard := s.compile(c)
 	if hard == nil || s.check(ctx, o) != spec.Consistent {
@@ -297,7 +297,7 @@ func (s *suggester) compile(c *candidate) (order.Oracle, []order.Source) {
 }
 
 // check checks the history with the oracle o, and returns the verdict. After an error, which goes to s.err, or
-// an interrupt, the verdict is Unknown.
+// an interrupt, the verdict is Unknown. It is Vacuous if "pinyon check" would refuse the pass for a warning about o.
 func (s *suggester) check(ctx context.Context, o order.Oracle) spec.Kind {
 	if s.err != nil || ctx.Err() != nil {
 		return spec.Unknown
@@ -312,6 +312,10 @@ func (s *suggester) check(ctx context.Context, o order.Oracle) spec.Kind {
 	if err != nil {
 		s.err = err
 		return spec.Unknown
+	}
+	aboutOracle := v.Remarks.Without(func(r spec.Remark) bool { return r.Oracle == "" })
+	if v.Kind == spec.Consistent && remark.PolicyOf(nil, nil).Ask(aboutOracle) != nil {
+		return spec.Vacuous
 	}
 	return v.Kind
 }
