@@ -51,14 +51,27 @@ func LoadLevel(path string, data []byte) (Level, error) {
 // ordering is the order of the level, with a look at what the classes ask.
 func (f *levelFile) ordering(inner func(v *history.View, r *order.Rules) error) func(v *history.View, r *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
+		conditions := make([]*rule.Bound, len(f.classes))
 		for k, c := range f.classes {
 			b, err := c.when.Bind(v)
 			if err != nil {
 				return err
 			}
-			lacking := algo.Count(v.Positions(), func(x int32) bool { return b.Eval(x, x) == rule.Unknown })
+			conditions[k] = b
+		}
+		// An operation that matches no class must be linearizable, so a missing hint cannot hide its violation. In a
+		// later class it may be promised less than was meant.
+		for k, b := range conditions {
+			lacking := algo.Count(v.Positions(), func(x int32) bool {
+				if b.Eval(x, x) != rule.Unknown {
+					return false
+				}
+				matched := firstMatch(conditions, x)
+				return k < matched && matched < len(conditions)
+			})
 			if lacking > 0 {
-				r.Notice("%d of %d operations lack a hint that class %d of level %s uses, so they do not match it", lacking, v.N, k+1, f.name)
+				r.Notice("%d of %d operations lack a hint that class %d of level %s uses, so they fall into a later class",
+					lacking, v.N, k+1, f.name)
 			}
 		}
 		return inner(v, r)
