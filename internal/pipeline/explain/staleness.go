@@ -136,8 +136,8 @@ func whyStaleReadsPass(r *decide.Result) string {
 		return "Only the hints show that a read was stale, and the verdict did not use them. " +
 			"To use them, add --oracle " + lags.Oracles[0] + "."
 	case rep.Level != "linearizable":
-		return "The verdict is for the level " + rep.Level + ", which allows stale reads. " +
-			"To limit them, use --max-staleness."
+		// --max-staleness takes the place of the level, so advice to add it could weaken the check.
+		return "The verdict is for the level " + rep.Level + ", which allows these stale reads."
 	}
 	return ""
 }
