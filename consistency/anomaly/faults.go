@@ -42,10 +42,17 @@ func (a *Anomaly) relateToFaults(v *history.View, about *history.About) {
 	for i := range calls {
 		calls[i].Name = a.ref(a.Ops[i])
 	}
+	// Many clients choose a node at random, so a move matters only if the violation needs the order of a session.
+	var afterMoves []faults.Call
+	for _, l := range a.Links {
+		if l.Source == Session && calls[l.From].Node != calls[l.To].Node {
+			afterMoves = append(afterMoves, calls[l.To])
+		}
+	}
 	active := faults.During(calls, faults.Read(about))
 	a.Faults = append(a.Faults, active...)
 	a.Context = slices.Insert(a.Context, 0, faults.SayOverlap(calls, active))
-	a.Context = append(a.Context, faults.SayLastAction(calls, about.Notes), faults.SayMove(calls, active, v, about))
+	a.Context = append(a.Context, faults.SayLastAction(calls, about.Notes), faults.SayMove(afterMoves, v, about))
 	a.Context = slices.DeleteFunc(a.Context, func(sentence string) bool { return sentence == "" })
 }
 

@@ -9,7 +9,7 @@ import (
 	"pinyon/engine/history"
 )
 
-func TestAMoveIsToldOnlyOfAClientThatChangedItsNode(t *testing.T) {
+func TestAMoveIsToldOnlyIfItBreaksASession(t *testing.T) {
 	const lines = `{"pinyon":"history","version":1,"model":"kv"}
 {"process":0,"client":"a",%s,"f":"get","out":null,"invoke":0,"return":5,"outcome":"ok"}
 {"process":0,"client":"a","node":%q,"f":"put","key":"x","in":1,"invoke":10,"return":15,"outcome":"ok"}
@@ -33,7 +33,15 @@ func TestAMoveIsToldOnlyOfAClientThatChangedItsNode(t *testing.T) {
 			t.Fatal(err)
 		}
 		hasMoved := c.gap != ""
+		// The read is too late for linearizability whichever client made it, so the move plays no part.
 		r, err := pinyon.CheckRaw(t.Context(), h, pinyon.Options{})
+		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "just moved") {
+			t.Error(name, r, err)
+		}
+		if name == "another client" { // sequential consistency allows that read
+			continue
+		}
+		r, err = pinyon.CheckRaw(t.Context(), h, pinyon.Options{Level: "sequential", Sessions: "client"})
 		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "just moved") != hasMoved ||
 			hasMoved && !strings.Contains(r.String(), "to n2, "+c.gap+" after a call to n1.") {
 			t.Error(name, r, err)

@@ -17,17 +17,13 @@ import (
 // callsAfterMove is how many of a client's first calls at a node count as coming just after its move.
 const callsAfterMove = 3
 
-// SayMove returns a sentence about one of the calls whose client had just moved, or "". It prefers one that went to a
-// node under a fault, and then the last. v is the whole history.
-func SayMove(calls []Call, active []Fault, v *history.View, about *history.About) string {
-	if len(v.NodeName) < 2 {
+// SayMove returns a sentence about the last of the calls whose client had just moved, or "". v is the whole history.
+func SayMove(calls []Call, v *history.View, about *history.About) string {
+	if len(calls) == 0 {
 		return ""
 	}
 	clients := clientsOfProcesses(v, about)
-	underFault := algo.Filter(calls, func(op Call) bool {
-		return slices.ContainsFunc(active, func(f Fault) bool { return f.hits(op) })
-	})
-	for _, op := range slices.Backward(slices.Concat(calls, underFault)) {
+	for _, op := range slices.Backward(calls) {
 		position, found := slices.BinarySearch(v.Ops, int32(op.At))
 		if !found || op.Node == "" {
 			continue
