@@ -1,6 +1,8 @@
 package anomaly_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -8,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // findViolation checks a history that must be a violation, and returns what is needed to explain it.
@@ -83,5 +86,57 @@ func TestACallThatGotAnErrorIsNotSaidToHaveTimedOut(t *testing.T) {
 	a := c.Explain(t.Context(), violation)
 	if len(a.Causes) == 0 || !strings.Contains(a.Causes[0].Text, `he pending "raise" (op 0)`) {
 		t.Errorf("got %q: %v", a.Title, a.Causes)
+	}
+}
+
+// One of two pending writes was read, and then undone. The other may never have happened.
+func TestAPendingWriteIsShownOnlyWithTheResultThatNeedsIt(t *testing.T) {
+	type pair struct{ x, y int }
+	model := spec.Model[pair, string, int]{
+		Name: "pair",
+		Init: func() pair { return pair{} },
+		Step: func(s pair, in string, out *int) (pair, bool) {
+			switch in {
+			case "raise x":
+				s.x++
+			case "raise y":
+				s.y++
+			case "mark y":
+				s.y += 100
+			default:
+				return s, out == nil || *out == s.x
+			}
+			return s, true
+		},
+		ReadOnly: func(in string, _ *int) bool { return in == "get x" },
+		Text: func(in string, out *int) string {
+			if in == "get x" && out != nil {
+				return fmt.Sprint("get x = ", *out)
+			}
+			return in
+		},
+	}
+	h := &history.Of[string, int]{}
+	record := func(in string, out int, outcome history.Outcome) {
+		start := int64(10 * len(h.Ops))
+		h.Ops = append(h.Ops, history.Op[string, int]{
+			Process: len(h.Ops), F: in, In: in, Out: out, Invoke: start, Return: start + 5, Outcome: outcome,
+		})
+	}
+	for range 20 {
+		record("raise y", 0, history.OK)
+	}
+	record("mark y", 0, history.Info)
+	record("raise x", 0, history.Info)
+	record("get x", 1, history.OK)
+	record("get x", 0, history.OK)
+	level, _ := consistency.LookupLevel("linearizable")
+	c, violation := findViolation(t, h, model, level)
+	// A strategy may place a pending write wherever it is legal.
+	violation.Explain.Prefix = algo.Identity(len(h.Ops) - 1)
+	a := c.Explain(t.Context(), violation)
+	shown := algo.Map(a.Ops, func(op anomaly.Op) string { return op.Text })
+	if slices.Contains(shown, "mark y") || !slices.Contains(shown, "raise x") || !slices.Contains(shown, "get x = 1") {
+		t.Errorf("got %q with %q", a.Title, shown)
 	}
 }

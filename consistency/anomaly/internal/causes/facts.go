@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
@@ -193,8 +194,16 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (sh
 		}
 		shown = append(shown, int32(at))
 	}
-	slices.Reverse(shown)
-	return shown
+	// A pending write is in the order only for the sake of some result, which the reader must see too.
+	for _, at := range shown {
+		if d.e.Completed(d.e.Pool[d.Steps[at].Op]) {
+			continue
+		}
+		if needing := d.FirstToNeed(int(at)); needing >= 0 {
+			shown = append(shown, int32(needing))
+		}
+	}
+	return opset.Union(shown)
 }
 
 func (d *diagnosis) facts(s *story.Story, f *focus, shown []int32, otherStates []string) *story.Facts {

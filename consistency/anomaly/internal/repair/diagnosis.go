@@ -127,6 +127,7 @@ func New(p Problem) *Diagnosis {
 		return nil
 	}
 	work := d.earnWorkForSteps()
+	d.dropUnseenPending()
 	d.lengthen()
 	d.Work = min(d.Work, work)
 	d.findRefused()
