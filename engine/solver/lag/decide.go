@@ -155,7 +155,7 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 		ops = append(ops, w)
 		listed++
 	}
-	const words = "whichever of these writes came first, a read of its value was staler than the bound allows"
+	const words = "in every order of these writes, some read was staler than the bound allows"
 	p := &spec.Proof{
 		Kind:    spec.ProofCore,
 		Ops:     algo.SortedSet(ops),

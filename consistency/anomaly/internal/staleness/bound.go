@@ -143,6 +143,9 @@ func Finding(e *cores.Explorer) *story.Story {
 	}
 	var s *story.Story
 	if f.Lag == nil {
+		if s = staleByEarlierRead(e.Fork(), bound); s != nil {
+			return s
+		}
 		s = story.TellWords(e, taxonomy.StaleRead, algo.SortedFunc(ops, e.ByCall), wording.Sentence(f.Text))
 		setStaleInEveryOrder(s, *bound)
 		// The operations of such a proof need not be a violation by themselves, so the core is the whole pool.
@@ -242,10 +245,49 @@ func StaleCycle(e *cores.Explorer, cycle []story.Link) *story.Story {
 // If they are more, or older, than the bound allows, it returns the story of that stale read. Otherwise it returns
 // nil. Without a bound, x may miss no write that the level puts before it.
 func staleByOrder(e *cores.Explorer, x int32, bound *history.Lag) *story.Story {
+	return staleByMissing(e, x, bound, nil, func(w int32) bool { return e.Precedes(x, w) })
+}
+
+// staleByEarlierRead returns the story of a read in the core that is beyond the bound, or nil. It dates the read's value
+// by an earlier read of it. That helps if the value's write was slow or timed out, so that its own times order nothing.
+func staleByEarlierRead(e *cores.Explorer, bound *history.Lag) *story.Story {
+	r := e.Registers
+	if e.IsUnexamined || r == nil || e.Core.IsWhole {
+		return nil
+	}
+	realTime := order.RealTime(e.View, order.Span{})[0]
+	reads := e.Returns(completedReads(e, e.Core.Seeds))
+	for _, x := range slices.Backward(opset.Last(reads, cores.MaxOps)) {
+		key := e.View.Key[x]
+		first := reads[slices.IndexFunc(reads, func(y int32) bool { return e.View.Key[y] == key && r.Found[y] == r.Found[x] })]
+		// Both reads must have seen the same write.
+		sources := e.Writers(x)
+		if first == x || r.Found[x] < 0 || len(sources) != 1 || r.Found[x] == r.Held(r.Machine.Init(key)) {
+			continue
+		}
+		s := staleByMissing(e, x, bound, []int32{sources[0], first}, func(w int32) bool { return realTime.Precedes(first, w) })
+		if s == nil {
+			continue
+		}
+		oldestMissed := s.Ops[2]
+		later := story.RealTimeLink(e.Scope, first, oldestMissed)
+		s.Links = append(s.Links, story.ValueLink(sources[0], first), later)
+		s.Context = append(s.Context, fmt.Sprintf("%s, so %s had taken effect by then.", s.Clause(later), s.Ref(sources[0])))
+		e.SupportOracles()
+		return s
+	}
+	return nil
+}
+
+// staleByMissing is staleByOrder for any evidence that a write is newer than the value that x read. source is as for
+// tellMissed.
+func staleByMissing(
+	e *cores.Explorer, x int32, bound *history.Lag, source []int32, isNewer func(write int32) bool,
+) *story.Story {
 	// The first relation of real time is the one that applies to all pairs of operations.
 	realTime := order.RealTime(e.View, order.Span{})[0]
 	missed := e.Returns(algo.Filter(e.Updates[e.View.Key[x]],
-		func(w int32) bool { return !e.View.IsRewrite(w) && realTime.Precedes(w, x) && e.Precedes(x, w) }))
+		func(w int32) bool { return !e.View.IsRewrite(w) && realTime.Precedes(w, x) && isNewer(w) }))
 	missed = onStalestKey(e, x, missed)
 	clock := e.View.Clock()
 	if len(missed) == 0 || clock.ByNode() {
@@ -266,7 +308,7 @@ func staleByOrder(e *cores.Explorer, x int32, bound *history.Lag) *story.Story {
 		missed = missed[:bound.Versions+1]
 	}
 	e.Core = e.Closure(opset.Union(missed, []int32{x}))
-	s := tellMissed(e, x, nil, missed, lag, wording.InWrites)
+	s := tellMissed(e, x, source, missed, lag, wording.InWrites)
 	if bound == nil {
 		s.Stale = &story.Stale{Versions: int(lag.Versions), Late: int64(lag.Time)}
 		s.Detail = s.NodeWas() + wording.InVersions.Count(lag.Versions) + " behind"
@@ -329,9 +371,9 @@ func ByHints(e *cores.Explorer) *story.Story {
 	return s
 }
 
-// tellMissed returns the story of the read x, which had this lag. source holds the write that x read from; if it
-// is empty, tellMissed looks for that write. missed has some of the writes that x missed, in the order of their
-// returns, and ends with the write at which the bound was broken.
+// tellMissed returns the story of the read x, which had this lag. source holds the write that x read from, and
+// perhaps an earlier read of it; if it is empty, tellMissed looks for that write. missed has some of the writes that x
+// missed, in the order of their returns, and ends with the write at which the bound was broken.
 func tellMissed(e *cores.Explorer, x int32, source, missed []int32, lag history.Lag, unit wording.LagUnit) *story.Story {
 	boundWrite := missed[len(missed)-1]
 	why := e.Reason(x, boundWrite)

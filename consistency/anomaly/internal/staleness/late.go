@@ -284,8 +284,18 @@ func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
 	// A node that takes writes may lose one that was seen, as in a failover. So an earlier read counts only if both reads
 	// were at replicas.
 	isNoEvidence := func(x int32) bool { return !o.isBefore(read, x) && !(atReplica(x) && atReplica(read)) }
-	omitted := opset.Union([]int32{write}, algo.Filter(completedReads(e, o.ops[o.place[write]:]), isNoEvidence))
-	return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
+	earlierReads := algo.Filter(completedReads(e, o.ops[o.place[write]:]), isNoEvidence)
+	failsWithout := func(others ...[]int32) bool {
+		omitted := opset.Union([]int32{write}, slices.Concat(others...))
+		return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
+	}
+	if failsWithout(earlierReads) {
+		return true
+	}
+	// A pending write may have stood in for the omitted one. If reads had seen that one, this is too much of a
+	// coincidence: it would have been lost, and then replaced by a write of which no result knows.
+	unused := o.unusedPending()
+	return len(unused) > 0 && len(earlierReads) > 0 && failsWithout() && failsWithout(earlierReads, unused)
 }
 
 // atReadReplica returns a test of whether an operation went to a named node that got reads, but no write of any key.

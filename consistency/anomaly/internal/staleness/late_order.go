@@ -146,6 +146,16 @@ func (o *lateOrder) stepByKeys(service *ondemand.Service, witness []int32) {
 // isBefore reports whether a returned before b was called.
 func (o *lateOrder) isBefore(a, b int32) bool { return o.realTime.Out[a] < o.realTime.In[b] }
 
+// unusedPending returns the pending updates of the pool that o leaves out, or places after all results.
+func (o *lateOrder) unusedPending() []int32 {
+	end := len(o.ops)
+	for end > 0 && !o.e.Completed(o.ops[end-1]) {
+		end--
+	}
+	pending := algo.Filter(o.e.Pool, func(x int32) bool { return o.e.IsUpdate(x) && !o.e.Completed(x) })
+	return opset.Without(pending, opset.Union(o.ops[:end]))
+}
+
 // sighting is a read at the last place of an order at which its result is right.
 type sighting struct {
 	read   int32

@@ -154,7 +154,7 @@ func (l *lateRead) sayEvidence(s *story.Story) {
 	}
 	s.Advice = append(s.Advice, explained+".")
 	if l.mayBeLost {
-		s.Detail += "; the write may never have arrived"
+		s.Detail += "; the write may be gone for good"
 		s.Advice = append(s.Advice, fmt.Sprintf("Pinyon found no later result that depends on %s, "+
 			"so it cannot tell whether that write was late or lost.", s.Ref(l.missed[0])))
 	}
