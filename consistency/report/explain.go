@@ -46,7 +46,9 @@ type explanations struct {
 	needsHints    bool                     // the check without hints was refused
 	hintRoles     map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
 
-	unhintedSubject *spec.Subject // Input.UnhintedSubject
+	unhinted *anomaly.Case // the same history without its oracles
+	// replaced leads from an explanation without hints to the one with hints whose place it has taken.
+	replaced map[*anomaly.Anomaly]*anomaly.Anomaly
 }
 
 // preparing guards Input.explained, so that an Input can be copied and shared.
@@ -64,8 +66,11 @@ func (in *Input) explanations() *explanations {
 		if c.About == nil && in.Raw != nil {
 			c.About = &in.Raw.About
 		}
+		unhinted := c
+		unhinted.Subject = cmp.Or(in.UnhintedSubject, in.Subject)
+		unhinted.Oracles = nil
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
-			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
+			hintRoles: map[*spec.Part]*hintRole{}, unhinted: &unhinted, replaced: map[*anomaly.Anomaly]*anomaly.Anomaly{},
 			left: in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, budget.DefaultLimit)}
 	}
 	return in.explained
@@ -107,13 +112,14 @@ func (in *Input) Anomaly(p *spec.Part) *anomaly.Anomaly {
 	x.spend(in.Context, func(ctx context.Context) {
 		if len(x.of.Oracles) > 0 && x.hintRoles[p] == nil {
 			x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
-			a.Advice = append(a.Advice, in.reworded(x.hintRoles[p].sentences(x.of.Oracles))...)
+			a.Advice = append(a.Advice, in.reworded(in.hintSentences(x, x.hintRoles[p], a))...)
 		}
 	})
 	return a
 }
 
-// anomalyWithoutHintRole is Anomaly for a caller that does not read the Advice. It saves a check without the hints.
+// anomalyWithoutHintRole is Anomaly for a caller that does not read the Advice. It usually saves a check without
+// the hints.
 func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 	if p == nil || p.Kind != spec.Violation || in.foundByAnotherCheck(p) {
 		return nil
@@ -124,6 +130,9 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 			a = x.of.Explain(ctx, p)
 			if a.Name == anomaly.HintsConflict && p.Proof != nil && p.Proof.AgainstValues {
 				a.Title = "hints contradict " + theValues
+			}
+			if len(x.of.Oracles) > 0 && !in.Stream.isPartial() {
+				a = x.clearerWithoutHints(ctx, p, a)
 			}
 			a.Advice = in.reworded(a.Advice)
 			x.byPart[p] = a

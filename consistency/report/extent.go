@@ -47,9 +47,9 @@ func (in *Input) Extent() *anomaly.Extent {
 func (in *Input) findExtent(a *anomaly.Anomaly, hasFaults bool) (extent *anomaly.Extent) {
 	x := in.explanations()
 	x.spend(in.Context, func(ctx context.Context) {
-		replayed := x.of.ReplayedExtent(a)
+		replayed := x.of.ReplayedExtent(cmp.Or(x.replaced[a], a))
 		if !blamesHints(a) && (replayed == nil || a.Name == anomaly.StaleRead) {
-			extent = x.of.StaleExtent(ctx, a)
+			extent = x.caseOf(a).StaleExtent(ctx, a)
 		}
 		if extent = cmp.Or(extent, replayed); extent != nil {
 			return
@@ -84,7 +84,7 @@ func (in *Input) ReadAges() (ages []consistency.Age) {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, func(ctx context.Context) { ages = x.of.ReadAges(ctx) })
+	x.spend(in.Context, func(ctx context.Context) { ages = x.caseOf(a).ReadAges(ctx) })
 	return ages
 }
 
@@ -97,7 +97,7 @@ func (in *Input) ForbiddenReads() (reads []int32) {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, func(ctx context.Context) { reads = x.of.ForbiddenReads(ctx) })
+	x.spend(in.Context, func(ctx context.Context) { reads = x.caseOf(a).ForbiddenReads(ctx) })
 	return reads
 }
 

@@ -8,8 +8,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
@@ -41,11 +44,10 @@ func (x *explanations) hintRole(ctx context.Context, p *spec.Part, a *anomaly.An
 	verdict := spec.Unknown
 	// A stream discards operations by their hints, so the rest proves nothing without them.
 	if !partial {
-		verdict = x.verdictWithoutHints(ctx, p)
+		verdict, _ = x.verdictWithoutHints(ctx, p)
 	}
 	role := &hintRole{WithoutHints: verdict.String(), needsHints: x.needsHints}
-	citesHints := blamesHints(a) ||
-		slices.ContainsFunc(a.Links, func(l anomaly.Link) bool { return l.Source == anomaly.Hinted })
+	citesHints := blamesHints(a) || hasLink(a, anomaly.Hinted)
 	if verdict == spec.Consistent || verdict == spec.Unknown && citesHints {
 		role.Contradict = contradictedByHints(p, a)
 	}
@@ -77,13 +79,60 @@ func contradictedByHints(p *spec.Part, a *anomaly.Anomaly) string {
 	return sessionOrder
 }
 
+// hintSentences returns the advice about the role of the hints in the anomaly a. x must be locked.
+func (in *Input) hintSentences(x *explanations, role *hintRole, a *anomaly.Anomaly) []string {
+	if hinted := x.replaced[a]; hinted != nil {
+		found := hinted.Title
+		if len(hinted.Ops) > 0 {
+			found += " (" + anomaly.Places([]anomaly.Op{hinted.Showing()})[0] + ")"
+		}
+		return []string{"This explanation does not rely on the hints. With them, Pinyon also finds: " + found + "."}
+	}
+	sentences := role.sentences(x.of.Oracles)
+	if role.Contradict == realTime && in.mayHaveClockError() {
+		sentences = append(sentences, clockErrorAdvice(a, in.Clock()))
+	}
+	return withoutEmpty(sentences)
+}
+
+// mayHaveClockError reports whether real-time order comes from recorded times that Pinyon has not measured itself.
+func (in *Input) mayHaveClockError() bool {
+	isOfGoTest := strings.HasPrefix(in.About().Header.Source, "recorder ")
+	return in.Clock().Timed && in.Subject.View.Order != history.ByLine && !in.Rules.ClockResolution && !isOfGoTest
+}
+
+// usualClockError is how far the times in a log may be off without anyone noticing.
+const usualClockError = 5 * time.Millisecond
+
+// clockErrorAdvice returns a sentence if a small error in the recorded times would undo a real-time link of a, and
+// otherwise "".
+func clockErrorAdvice(a *anomaly.Anomaly, clock Clock) string {
+	if a.Bound != nil { // the gap must exceed the bound, which is in the title
+		return ""
+	}
+	gap := usualClockError
+	for _, l := range a.Links {
+		if earlier := a.Ops[l.From]; l.Source == anomaly.RealTime && earlier.Return != nil {
+			gap = min(gap, time.Duration(a.Ops[l.To].Invoke-*earlier.Return))
+		}
+	}
+	enough := gap.Truncate(time.Millisecond) + time.Millisecond
+	// An error as long as the history would leave nothing of real time to check.
+	if gap == usualClockError || gap <= 0 || int64(enough) >= clock.Last-clock.First {
+		return ""
+	}
+	return fmt.Sprintf("The contradiction rests on a gap of only %s. If the recorded times may be off by that much, "+
+		"say so, as with --clock-error %v.", anomaly.Duration(int64(gap)), enough)
+}
+
 // sentences puts the role into words.
 func (role *hintRole) sentences(oracles []order.Oracle) []string {
 	const howToFindOut = "to find out, use --oracle none."
 	switch {
 	case role.Contradict != "":
 	case role.WithoutHints == spec.Violation.String():
-		return []string{"The violation remains if you ignore the hints."}
+		// That check may have failed at other operations than the ones that are shown.
+		return []string{"The history also fails if you ignore the hints."}
 	case role.needsHints:
 		return nil
 	default:

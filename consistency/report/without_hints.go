@@ -1,10 +1,10 @@
 package report
 
 // This file checks a history again without its oracles. Hints prove a bug in the store only if the oracle interprets
-// them correctly, so a reader wants to know whether a violation remains without them. The verdict never changes.
+// them correctly, so a reader wants to know whether a violation remains without them. That check may also
+// explain the violation better. The verdict never changes.
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -31,8 +31,9 @@ func mayBlameHints(p *spec.Part) bool {
 }
 
 // verdictWithoutHints returns the verdict of a short check without oracles on the key of the violation p, or on the
-// whole history if p names no key. The check runs only once; x keeps its results for the other keys.
-func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) spec.Kind {
+// whole history if p names no key. If the verdict is a violation, failed is the part that has it. The check runs only
+// once; x keeps its results for the other keys.
+func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (verdict spec.Kind, failed *spec.Part) {
 	if !x.triedUnhinted && !x.of.HardWithoutHints() {
 		x.unhintedParts, x.needsHints = x.checkWithoutHints(ctx)
 	}
@@ -40,7 +41,7 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) sp
 	// The key of a part is Key if the keys were checked separately, and otherwise Culprit, the one key that shows the
 	// violation, if any.
 	key := p.Key + p.Culprit
-	verdict := spec.Consistent
+	verdict = spec.Consistent
 	if len(x.unhintedParts) == 0 {
 		verdict = spec.Unknown
 	}
@@ -50,12 +51,50 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) sp
 		switch {
 		case q.Kind == spec.Consistent || q.Kind == spec.Vacuous:
 		case q.Kind == spec.Violation && sameKey:
-			return spec.Violation
+			return spec.Violation, q
 		case sameKey || len(x.unhintedParts) == 1: // one verdict for all keys, which says nothing of this one
 			verdict = spec.Unknown
 		}
 	}
-	return verdict
+	return verdict, nil
+}
+
+// clearerWithoutHints takes hinted, the explanation of the violation p. If that names no cause, but the same key fails
+// without hints for a cause that has a name, it returns the explanation without hints. Otherwise it returns hinted.
+func (x *explanations) clearerWithoutHints(ctx context.Context, p *spec.Part, hinted *anomaly.Anomaly) *anomaly.Anomaly {
+	// A title that goes on to say how the hints are off does name a cause.
+	hasNoCause := blamesHints(hinted) || hinted.Title == string(anomaly.HintsAgainstValue) ||
+		hinted.Name == anomaly.Impossible && len(hinted.Causes) == 0 && !hinted.DoubtsModel
+	// Such a read is behind in the log, but the value that it returned may have been current.
+	isStaleByHintsAlone := hinted.Name == anomaly.StaleRead && hinted.Facts == nil &&
+		hasLink(hinted, anomaly.Hinted) && !hasLink(hinted, anomaly.Value)
+	if !hasNoCause && !isStaleByHintsAlone {
+		return hinted
+	}
+	_, failed := x.verdictWithoutHints(ctx, p)
+	if failed == nil {
+		return hinted
+	}
+	plain := x.unhinted.Explain(ctx, failed)
+	// Values alone cannot always tell a late write from a lost one, so they do not overrule the name "stale read".
+	if plain.Name == anomaly.Impossible || isStaleByHintsAlone && plain.Name != hinted.Name {
+		return hinted
+	}
+	x.replaced[plain] = hinted
+	return plain
+}
+
+func hasLink(a *anomaly.Anomaly, source anomaly.Source) bool {
+	return slices.ContainsFunc(a.Links, func(l anomaly.Link) bool { return l.Source == source })
+}
+
+// caseOf returns the Case by which the other cases of the anomaly a are found. It lacks the hints if those have only
+// led to a contradiction, so that a had to be explained without them. x must be locked.
+func (x *explanations) caseOf(a *anomaly.Anomaly) *anomaly.Case {
+	if hinted := x.replaced[a]; hinted != nil && blamesHints(hinted) {
+		return x.unhinted
+	}
+	return x.of
 }
 
 // holdsWithoutHints returns the sentences which say that the history passes at level if its hints are ignored. They
@@ -65,12 +104,12 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *
 	if adjectiveLevels().MatchString(level) {
 		passes = "is " + glossed(level)
 	}
-	ofFirst := x.verdictWithoutHints(ctx, first)
+	ofFirst, _ := x.verdictWithoutHints(ctx, first)
 	fails := slices.ContainsFunc(x.unhintedParts, func(p spec.Part) bool { return p.Kind == spec.Violation })
 	if !fails {
 		return "Without hints, the history " + passes + "."
 	}
-	remains := "" // if it is the same violation, its explanation has said so
+	remains := "" // if the same key fails, the explanation has said so
 	if ofFirst != spec.Violation {
 		remains = "Another violation remains if you ignore the hints. "
 	}
@@ -83,7 +122,7 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *
 // checkWithoutHints returns the parts of the verdict that a check without oracles reaches within the allowance, or nil.
 // isRefused says that the level cannot be checked without the hints.
 func (x *explanations) checkWithoutHints(ctx context.Context) (parts []spec.Part, isRefused bool) {
-	subject := cmp.Or(x.unhintedSubject, x.of.Subject)
+	subject := x.unhinted.Subject
 	if subject.View.N > maxOpsWithoutHints {
 		return nil, false
 	}

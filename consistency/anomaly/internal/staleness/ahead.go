@@ -7,7 +7,6 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
-	"pinyon/consistency/internal/subset"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -71,9 +70,5 @@ func AgainstOwnHint(s *story.Story) *story.Story {
 	s.SayHidden(s.Links)
 	s.Conclusion = fmt.Sprintf("But the writes up to that hint cannot lead to %s. "+
 		"So the hint does not show how old a state the read saw.", s.Ref(x))
-	if e.Run(subset.Of(e.Subject, withWrites(e, x), nil), nil /* no oracles */).Kind == spec.Violation {
-		s.Detail = "and the value alone breaks the bound too"
-		s.Advice = append(s.Advice, "To see that stale read, pass --oracle none.")
-	}
 	return s
 }
