@@ -228,6 +228,14 @@ func TestSentencesAboutDamage(t *testing.T) {
 			"lost writes: 3 were acknowledged, but the log went back 2 times"}},
 		{"a write that is still seen", "kv", "", "", "a put 1 1; a put 2 3; b put 3 2; b get 2 3", []string{"!lost"}},
 		{"a clock that stepped back", "kv", "", "", "a put 1 10; a put 2 30; a put 3 40; a put 4 20", []string{"!lost"}},
+		{"a clock that stepped back, and a later read", "kv", "", "", "a put 1 10; a put 2 30; a put 3 20; a get 3 40", []string{"!lost"}},
+		{"leaders with skewed clocks", "kv", "", "", "a put 1 10; b put 2 30; c put 3 20; a get 3 40", []string{"!lost", "!took over"}},
+		{"versions per key, taken for one log", "kv", "", "", "a put 1 1; a put 2 2; a put 3 3; a put 4 1 other; a put 5 2 other",
+			[]string{"!lost"}},
+		{"a stale read at the new leader", "kv", "", "", "a put 1 1; a put 2 2; b put 3 3 other; b get 1 1", []string{
+			"stale read", "!lost"}},
+		{"a read behind the new leader's version", "kv", "key-version", "", "a put 1 1; a put 2 2; b put 3 3; b get 1 1", []string{
+			"stale read", "!lost"}},
 		{"a batch", "counter", "", "", "a add 1 1; a add 2 1; a add 4 1; a read 7 1; a read 99 1", []string{"!lost"}},
 		{"one state, two answers", "counter", "", "", "a add 1 1; a add 2 2; b read 50 2; a read 3 2; c read 60 2", []string{
 			"diverged replicas: b and c, first at applied 2", `"read = 50" does not fit the log at its position: the count is 3.`,

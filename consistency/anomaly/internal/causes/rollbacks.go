@@ -175,13 +175,52 @@ func (r *rollbacks) lowerPositions(ops []int32) (list []replacement) {
 	return list
 }
 
+// readsOfLeaders returns the reads that show how far the log of a leader went. A read that is behind that leader's own
+// first write is only stale.
+func (r *rollbacks) readsOfLeaders() []int32 {
+	type reignAndGroup struct {
+		reign int
+		group int32
+	}
+	firstWrite := map[reignAndGroup]int32{}
+	for i, reign := range r.reigns {
+		for _, x := range slices.Backward(reign) {
+			firstWrite[reignAndGroup{i, r.Clock.GroupOf(x)}] = x
+		}
+	}
+	return algo.Filter(slices.Concat(r.Lines...), func(x int32) bool {
+		if r.e.IsUpdate(x) || !r.isAtLeader(x) {
+			return false
+		}
+		write, has := firstWrite[reignAndGroup{r.reignAt(x), r.Clock.GroupOf(x)}]
+		return !has || !r.realTime.Precedes(write, x) || !r.Clock.Precedes(x, write)
+	})
+}
+
+// isEachKeyInOrder reports whether all results fit, and the writes to each key have positions that rise with time.
+func (r *rollbacks) isEachKeyInOrder() bool {
+	return r.wrongKeys == nil && algo.All(r.Lines, func(line []int32) bool {
+		writes := algo.Filter(line, r.e.IsUpdate)
+		for i := 1; i < len(writes); i++ {
+			before, after := writes[i-1], writes[i]
+			if r.placeOf(before) == r.placeOf(after) || r.realTime.Precedes(after, before) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
 // tailsByPositions joins the writes that were replaced into tails.
 func (r *rollbacks) tailsByPositions() (tails []*tail) {
 	v := r.v
 	list := slices.Concat(r.sharedPositions(), r.lowerPositions(slices.Clone(r.writes)))
 	if len(r.reigns) > 1 { // a new leader's read shows what it lacks, even of a key that is not written again
-		showsLog := func(x int32) bool { return r.e.IsUpdate(x) || r.isAtLeader(x) }
-		list = append(list, r.lowerPositions(algo.Filter(slices.Concat(r.Lines...), showsLog))...)
+		list = append(list, r.lowerPositions(slices.Concat(r.writes, r.readsOfLeaders()))...)
+	}
+	// Versions per key, or a log per shard, also go back from one write to the next, although nothing is lost.
+	if !algo.All(list, func(next replacement) bool { return next.isProven }) && r.isEachKeyInOrder() {
+		return nil
 	}
 	algo.SortStableFunc(list, func(a, b replacement) int { return r.e.ByCall(a.write, b.write) })
 	var t *tail
@@ -249,7 +288,9 @@ func (r *rollbacks) test(t *tail, until int64) bool {
 	t.Writes = slices.DeleteFunc(t.Writes, func(x int32) bool { return r.isLost[x] })
 	keyOf := func(x int32) int32 { return r.v.Key[x] }
 	fits := func(key int32) bool {
-		wrong, isFinished := r.firstWrong(key, t, t.Writes, until)
+		isDropped := algo.Set(t.Writes)
+		r.work -= int64(len(t.Writes))
+		wrong, isFinished := r.firstWrong(key, t, algo.Filter(r.Lines[key], func(x int32) bool { return !isDropped[x] }), until)
 		return wrong < 0 && isFinished
 	}
 	ownKeys := algo.SortedSet(algo.Map(t.Writes, keyOf))
@@ -276,7 +317,7 @@ func (r *rollbacks) test(t *tail, until int64) bool {
 
 	t.Witness = -1
 	for _, key := range algo.SortedSet(algo.Map(t.Writes, keyOf)) {
-		if wrong, _ := r.firstWrong(key, t, nil, until); wrong >= 0 && (t.Witness < 0 || r.e.ByReturn(wrong, t.Witness) < 0) {
+		if wrong := r.witness(key, t, until); wrong >= 0 && (t.Witness < 0 || r.e.ByReturn(wrong, t.Witness) < 0) {
 			t.Witness = wrong
 		}
 	}
@@ -292,22 +333,36 @@ func (r *rollbacks) test(t *tail, until int64) bool {
 	return true
 }
 
-// firstWrong replays a key up to a time, without some writes, and returns the first wrong result since t began, or -1.
+// witness returns a result of a key that does not fit a log with the writes of t, or -1. If the results fit in the
+// order of the calls, the positions may come from skewed clocks, and then only a proven tail has a witness.
+func (r *rollbacks) witness(key int32, t *tail, until int64) int32 {
+	wrong, _ := r.firstWrong(key, t, r.Lines[key], until)
+	if wrong < 0 || t.isProven || t.Replaced < 0 {
+		return wrong
+	}
+	byTime := slices.Clone(r.Lines[key])
+	order.SortBy(byTime, r.v.Call)
+	if stillWrong, _ := r.firstWrong(key, t, byTime, until); stillWrong < 0 {
+		return -1
+	}
+	return wrong
+}
+
+// firstWrong replays some operations of a key up to a time, and returns the first wrong result since t began, or -1.
 // It leaves out the reads that may have seen a lost tail: those at the time, and those at other nodes than the leader.
-func (r *rollbacks) firstWrong(key int32, t *tail, dropped []int32, until int64) (wrong int32, isFinished bool) {
+func (r *rollbacks) firstWrong(key int32, t *tail, line []int32, until int64) (wrong int32, isFinished bool) {
 	v := r.v
-	isDropped := algo.Set(dropped)
 	unsettled := append(slices.Clone(r.unsettled), [2]int64{t.from, t.replaced})
-	line := algo.Filter(r.Lines[key], func(x int32) bool {
+	line = algo.Filter(line, func(x int32) bool {
 		if r.e.IsUpdate(x) {
-			return v.Call[x] < until && !r.isLost[x] && !isDropped[x]
+			return v.Call[x] < until && !r.isLost[x]
 		}
 		overlaps := func(span [2]int64) bool { return v.Ret[x] >= span[0] && v.Call[x] <= span[1] }
 		return v.Ret[x] < until && !slices.ContainsFunc(unsettled, overlaps) && (r.reigns == nil || r.isAtLeader(x))
 	})
 	k := r.replayOf(key)
 	k.IgnoreGaps()
-	k.Spend(int64(len(r.Lines[key]) + len(dropped)))
+	k.Spend(int64(len(r.Lines[key])))
 	wrong = -1
 	course := k.through(line, func(x int32) bool {
 		if v.Ret[x] >= t.from {
