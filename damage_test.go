@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -270,5 +271,29 @@ func TestSentencesAboutDamage(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The memory that is allocated stands for the work, since it does not depend on the machine's load.
+func TestALostTailOverManyKeysTakesLinearWork(t *testing.T) {
+	allocated := func(lost int) uint64 {
+		var calls []string
+		for i := 1; i <= lost; i++ {
+			calls = append(calls, fmt.Sprintf("a put 1 %d k%[1]d", i))
+		}
+		text := sequentialCalls(strings.Join(calls, "; ") + "; b put 1 1")
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{
+			Stdin: strings.NewReader(text), Model: "kv", Oracles: []string{"applied-index"},
+		})
+		if err != nil || r.Kind != pinyon.Violation || r.Report.Extent().Count != lost {
+			t.Fatalf("with %d lost writes, got %v and the error %v", lost, r, err)
+		}
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if few, many := allocated(1000), allocated(4000); many > 6*few {
+		t.Errorf("4 times as many lost writes take %d bytes instead of %d", many, few)
 	}
 }

@@ -287,9 +287,8 @@ func (r *rollbacks) complete(t *tail) {
 func (r *rollbacks) test(t *tail, until int64) bool {
 	t.Writes = slices.DeleteFunc(t.Writes, func(x int32) bool { return r.isLost[x] })
 	keyOf := func(x int32) int32 { return r.v.Key[x] }
+	isDropped := algo.Set(t.Writes)
 	fits := func(key int32) bool {
-		isDropped := algo.Set(t.Writes)
-		r.work -= int64(len(t.Writes))
 		wrong, isFinished := r.firstWrong(key, t, algo.Filter(r.Lines[key], func(x int32) bool { return !isDropped[x] }), until)
 		return wrong < 0 && isFinished
 	}
@@ -303,6 +302,7 @@ func (r *rollbacks) test(t *tail, until int64) bool {
 			break
 		}
 		t.Writes = append(t.Writes, x)
+		isDropped[x] = true
 		t.from = min(t.from, r.v.Call[x])
 		failing = slices.DeleteFunc(failing, func(key int32) bool { return key == keyOf(x) })
 		if !fits(keyOf(x)) {
