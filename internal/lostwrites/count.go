@@ -10,6 +10,7 @@ package lostwrites
 // either it is marked, or it has an element that was written only after the missing write had been acknowledged.
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -39,8 +40,8 @@ type Rules struct {
 // Losses are the acknowledged writes that the final reads do not show. Operations are positions in the View.
 type Losses struct {
 	Missing []Missing
-	// Unread has a write to each key that has no final read, and Opaque to each key of which a read does not show what
-	// became of each write.
+	// Unread has the last write to each key that has no final read. Opaque has a write to each other key of which a read
+	// does not show what became of each write.
 	Unread, Opaque []int32
 }
 
@@ -112,12 +113,15 @@ func (c *counter) mayBeFinal(op int32) bool {
 
 // judgeObject judges the operations on one key of the history.
 func (c *counter) judgeObject(ctx context.Context, ops []int32) {
-	write := slices.IndexFunc(ops, c.isAcknowledged)
-	if write < 0 {
+	writes := algo.Filter(ops, c.isAcknowledged)
+	if len(writes) == 0 {
 		return
 	}
+	last := slices.MaxFunc(writes, func(a, b int32) int {
+		return cmp.Compare(c.clock.ReturnTime(int(a)), c.clock.ReturnTime(int(b)))
+	})
 	if !slices.ContainsFunc(ops, c.mayBeFinal) {
-		c.losses.Unread = append(c.losses.Unread, ops[write])
+		c.losses.Unread = append(c.losses.Unread, last)
 		return
 	}
 	view := c.view
@@ -126,8 +130,13 @@ func (c *counter) judgeObject(ctx context.Context, ops []int32) {
 	}
 	o := &object{counter: c, ops: ops, machine: c.subject.Machine(ctx, view, false)}
 	accounts := o.accounts()
-	if accounts == nil {
-		c.losses.Opaque = append(c.losses.Opaque, ops[write])
+	followsWrites := func(op int32) bool { return c.mayBeFinal(op) && c.clock.ReturnedBefore(int(last), int(op)) }
+	switch {
+	case accounts != nil:
+	case slices.ContainsFunc(ops, followsWrites):
+		c.losses.Opaque = append(c.losses.Opaque, writes[0])
+	default:
+		c.losses.Unread = append(c.losses.Unread, last)
 	}
 	for _, a := range accounts {
 		c.judge(a)
@@ -140,13 +149,14 @@ func (c *counter) judge(a *account) {
 	if len(missing) == 0 {
 		return
 	}
-	if a.Opaque {
-		c.losses.Opaque = append(c.losses.Opaque, missing[0].Op)
+	last := slices.MaxFunc(missing, func(a, b Write) int { return cmp.Compare(a.Return, b.Return) })
+	reads := c.finalReads(a.reads, last.Return)
+	if len(reads) == 0 {
+		c.losses.Unread = append(c.losses.Unread, last.Op)
 		return
 	}
-	reads := c.finalReads(a.reads, missing)
-	if len(reads) == 0 {
-		c.losses.Unread = append(c.losses.Unread, missing[0].Op)
+	if a.Opaque {
+		c.losses.Opaque = append(c.losses.Opaque, missing[0].Op)
 		return
 	}
 	var states []history.Value // the different ones
@@ -186,12 +196,8 @@ func (c *counter) judge(a *account) {
 	}
 }
 
-// finalReads returns those of reads that follow all the acknowledged writes, and that no other follows at their node.
-func (c *counter) finalReads(reads []reading, acknowledged []Write) []reading {
-	lastWrite := acknowledged[0].Return
-	for _, w := range acknowledged {
-		lastWrite = max(lastWrite, w.Return)
-	}
+// finalReads returns those of reads that were called after lastWrite, and that no other follows at their node.
+func (c *counter) finalReads(reads []reading, lastWrite int64) []reading {
 	reads = algo.Filter(reads, func(r reading) bool { return c.clock.Before(lastWrite, c.clock.CallTime(int(r.op))) })
 	last := map[int32]int{} // by node, the read that was called last
 	for _, r := range reads {
