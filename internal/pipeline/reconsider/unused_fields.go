@@ -115,10 +115,13 @@ func (a answer) candidatesForKey(ctx context.Context) ([]fields.Candidate, error
 	o := a.Options
 	mapping, _ := table.MappingOf(o.Parse) // the file has been read with it
 	settled := slices.Concat(mapping.Unused(), definitions.HintsOf(a.Definitions.Oracles), a.Keyed.Fields)
+	isJepsen := h.Header.Completions != ""
 	if o.Parse.Keyed == "no" {
+		if isJepsen && a.Report.Verdict.Kind == spec.Violation {
+			a.noteIgnoredKey(settled)
+		}
 		settled = append(settled, fields.UsualKey)
 	}
-	isJepsen := h.Header.Completions != ""
 	var unused []*fields.Field
 	var err error
 	switch verdict := a.Report.Verdict.Kind; {
@@ -132,6 +135,16 @@ func (a answer) candidatesForKey(ctx context.Context) ([]fields.Candidate, error
 		unused = fields.UsualKeyOfEvents(h, settled)
 	}
 	return fields.Candidates(h, a.Report.Subject.View, unused), err
+}
+
+// noteIgnoredKey says that --keyed no has kept a field "key" from naming the objects. The user may have meant only that
+// the values are no pairs.
+func (a answer) noteIgnoredKey(settled []string) {
+	h := a.Report.Raw
+	for _, c := range fields.Candidates(h, a.Report.Subject.View, fields.UsualKeyOfEvents(h, settled)) {
+		remark.FileReading.Note(a.Report.Verdict,
+			c.Where+" has the field :key, which --keyed no ignores; if it names the object, pass --keyed field")
+	}
 }
 
 // unusedColumns reads the table again, for the cells that the check has not used.
