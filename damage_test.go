@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
 )
 
 // replicated simulates a leader and two followers with one log. The leader changes from n1 to n2 half way through.
@@ -295,5 +296,17 @@ func TestALostTailOverManyKeysTakesLinearWork(t *testing.T) {
 	}
 	if few, many := allocated(1000), allocated(4000); many > 6*few {
 		t.Errorf("4 times as many lost writes take %d bytes instead of %d", many, few)
+	}
+}
+
+func TestDurabilityIsNotShownByAModelWithoutReads(t *testing.T) {
+	total := pinyon.Model[int, int, int]{Apply: func(sum, amount int) (int, int, bool) { return sum + amount, sum + amount, true }}
+	h := &history.Of[int, int]{Ops: []history.Op[int, int]{
+		{Process: 0, In: 1, Out: 1, Invoke: 0, Return: 2, Outcome: history.OK},
+		{Process: 1, In: 2, Out: 3, Invoke: 1, Return: 3, Outcome: history.OK},
+	}}
+	r, err := pinyon.Check(t.Context(), h, total, pinyon.Options{Durable: true})
+	if err != nil || r.Kind != pinyon.Vacuous || !strings.Contains(r.String(), "does not say which operations are reads") {
+		t.Errorf("got %v and the error %v", r, err)
 	}
 }

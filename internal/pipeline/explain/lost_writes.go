@@ -179,9 +179,9 @@ func (l lossReport) demandDurability(whyNot string) {
 			advice = "end the test with a new consumer that polls each partition from its start until a poll is empty"
 		}
 		uncounted(" in "+phrase.Count(len(l.Unread), "key"), "no final read followed "+l.operation(l.Unread[0])+"; "+advice)
-	case readsAreFresh(l.Result): // the level itself has tested the final reads
-	case whyNot != "":
+	case whyNot != "": // it is not even known whether there are final reads
 		uncounted("", whyNot)
+	case readsAreFresh(l.Result): // the level itself has tested the final reads
 	case l.Opaque != nil:
 		uncounted(" in "+phrase.Count(len(l.Opaque), "key"),
 			"the model does not say how a read would show "+l.operation(l.Opaque[0])+"; "+countableModels)
