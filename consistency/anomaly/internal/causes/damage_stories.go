@@ -114,6 +114,7 @@ func tellLosses(e *cores.Explorer, losses []scope.Loss, shown scope.Loss) *story
 	for _, loss := range losses {
 		lost = append(lost, loss.Writes...)
 	}
+	algo.Sort32(lost) // as in the file
 	first, last := shown.Writes[0], shown.Writes[len(shown.Writes)-1]
 	s := newDamageStory(e, taxonomy.LostWrite, -1, first, last, shown.Replaced, shown.Successor, shown.Witness)
 	s.Cases = &story.Cases{Ops: lost, Unit: lostWrite}
