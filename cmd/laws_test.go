@@ -35,6 +35,7 @@ var (
 		"fail-cas": {"observe"}, "numeric": {"equal"}, "clock-error": {"3ms"}, "strict": {""}, "key": {"x", "y"}, "ignore": {"read,get", "*"},
 		"oracle": {"none", "etcd"}, "require": {"ok > 3", "ok during faults"}, "max-states": {"1", "4"}, "keyed": {"yes"}, "together": {""}, "async": {""},
 		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"}, "staleness": {""},
+		"durable":         {""},
 		"max-staleness":   {"1", "20ns", "0,1ms"},
 		"allow":           nil, // testdata/script/allow.txtar has its tests
 		"pending-expires": {"5ns", "1ms"},

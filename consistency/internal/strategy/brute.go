@@ -49,8 +49,12 @@ func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 		definition := leveldef.PerOperation(c.level.Name, c.level.Entitled)
 		return brute.DecideDefinition(s, c.withConditions(definition, s), c.hinted)
 	}
-	if _, err := levels.LookupLevel(c.level.Name); err == nil && isDefined {
-		d, err := leveldef.Define(c.level.Name)
+	name := c.level.Name
+	if name == levels.RepeatableRead && !levels.HasScans(s) { // without scans there are no phantoms
+		name = "serializable"
+	}
+	if _, err := levels.LookupLevel(name); err == nil && isDefined {
+		d, err := leveldef.Define(name)
 		if err != nil {
 			return false, nil, err
 		}
