@@ -59,7 +59,7 @@ func (w workload) missing(acknowledged, log []int) int {
 	return len(slices.DeleteFunc(slices.Clone(acknowledged), isAccounted))
 }
 
-// simulate records eight writes, of which a lossy store drops some, and then one read at each of two nodes. The reads
+// simulate records eight writes, of which a lossy store drops some, waits, and reads at each of two nodes. The reads
 // of a settled store are marked as final. Otherwise each node has only a prefix of the log.
 func (w workload) simulate(rng *rand.Rand, isLossy, isSettled bool) (text string, missing int) {
 	text = fmt.Sprintf(`{"pinyon":"history","version":1,"model":%q}`+"\n", w.model)
@@ -95,7 +95,7 @@ func (w workload) simulate(rng *rand.Rand, isLossy, isSettled bool) (text string
 			seen, mark = log[:rng.IntN(len(log)+1)], ""
 		}
 		missing = min(missing, w.missing(acknowledged, seen))
-		record(9+node, fmt.Sprintf(`"node":"n%d",`+w.read+mark, node, w.state(seen)), "ok")
+		record(100+node, fmt.Sprintf(`"node":"n%d",`+w.read+mark, node, w.state(seen)), "ok")
 	}
 	return text, missing
 }

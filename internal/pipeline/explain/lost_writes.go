@@ -134,7 +134,7 @@ type lossReport struct {
 // mention reports missing writes, without changing the verdict.
 func (l lossReport) mention() {
 	missing := algo.Filter(l.Missing, func(m lostwrites.Missing) bool { return m.Reason != lostwrites.InTime })
-	if missing == nil {
+	if missing == nil || l.lost() == nil && l.areAllRecent(missing) {
 		return
 	}
 	brief := inNoFinalRead(missing)
@@ -151,6 +151,20 @@ func (l lossReport) mention() {
 	notice := remark.NotInFinalReads.Notices(l.example(missing[0]) + ". " + advice)[0]
 	notice.Brief = remark.Reword(brief)
 	l.Report.Verdict.AddRemarks(notice)
+}
+
+// areAllRecent reports whether each final read came so soon after the write that it lacks that an ordinary lag accounts
+// for it. A test that does not wait for its replicas ends like that.
+func (l lossReport) areAllRecent(missing []lostwrites.Missing) bool {
+	const callsPerLag = 10
+	v := l.Report.Subject.View
+	var slowest int64
+	for x, isPending := range v.Info {
+		if !isPending {
+			slowest = max(slowest, v.Return[x]-v.Invoke[x])
+		}
+	}
+	return algo.All(missing, func(m lostwrites.Missing) bool { return (v.Invoke[m.Read]-v.Return[m.Write])/callsPerLag < slowest })
 }
 
 // demandDurability makes a loss a violation, and keeps a history from passing if a loss may have gone unnoticed.

@@ -1,4 +1,4 @@
-package pinyon_test
+package pipeline_test
 
 import (
 	"cmp"
@@ -21,13 +21,13 @@ import (
 type replicated struct {
 	model, bug string
 	rand       *rand.Rand
-	log        []logEntry
+	log        []replicatedWrite
 	lines      []string
 	damaged    []int64 // the ids of the lost writes, or of the wrong or late reads
 }
 
-// logEntry has the state of both keys after a write.
-type logEntry struct {
+// replicatedWrite has the state of both keys after a write.
+type replicatedWrite struct {
 	key    int
 	end    int // when it was acknowledged, or 0
 	states [2]int
@@ -36,7 +36,7 @@ type logEntry struct {
 const replicatedCalls, followerBound = 600, 100 // a call takes 1 ms
 
 func simulateReplicas(model, bug string, seed uint64) *replicated {
-	s := &replicated{model: model, bug: bug, rand: rand.New(rand.NewPCG(seed, 1)), log: []logEntry{{}}}
+	s := &replicated{model: model, bug: bug, rand: rand.New(rand.NewPCG(seed, 1)), log: []replicatedWrite{{}}}
 	const takeover = replicatedCalls / 2
 	kept := 0
 	for now := range replicatedCalls {
@@ -70,7 +70,7 @@ func (s *replicated) add(now, key int, node, rest string) {
 }
 
 func (s *replicated) write(now, key int, node string, timesOut bool) {
-	entry := logEntry{key: key, end: now, states: s.log[len(s.log)-1].states}
+	entry := replicatedWrite{key: key, end: now, states: s.log[len(s.log)-1].states}
 	name, in := "put", now+1
 	if entry.states[key] = in; s.model == "counter" {
 		name, in = "add", 1+s.rand.IntN(1000)
@@ -113,7 +113,7 @@ func (s *replicated) readAtFollower(now, key int) {
 		index++
 		right = s.log[index].states[key]
 	}
-	isOverdue := func(e logEntry) bool { return e.key == key && e.end > 0 && e.end+followerBound < now }
+	isOverdue := func(e replicatedWrite) bool { return e.key == key && e.end > 0 && e.end+followerBound < now }
 	if value != right || slices.ContainsFunc(s.log[index+1:], isOverdue) {
 		s.damaged = append(s.damaged, int64(now))
 	}
