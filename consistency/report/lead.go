@@ -12,8 +12,8 @@ import (
 // maxComparedKeys is the most keys that are explained in order to choose among them.
 const maxComparedKeys = 8
 
-// maxUnnamed is how many anomalies without a name show that the other keys will hardly have one.
-const maxUnnamed = 3
+// maxUnclear is how many unclear anomalies show that the other keys will hardly have a clear one.
+const maxUnclear = 3
 
 // leadingViolation returns the index of the violation in parts that a report explains first. parts must not be empty.
 func (in *Input) leadingViolation(parts []*spec.Part) int {
@@ -27,14 +27,16 @@ func (in *Input) leadingViolation(parts []*spec.Part) int {
 	return i
 }
 
-// clearestViolation returns the index of the first violation whose anomaly has a name, such as "stale read". It tries
-// only a few. Failing that, it returns the first that does not merely blame the hints, or else the first of all.
+// clearestViolation returns the index of the first violation whose anomaly has a name, such as "stale read", and
+// needs no argument about a call in flight. It tries only a few. Failing that, it returns the first with a name, the first
+// that does not merely blame the hints, or else the first of all.
 func (in *Input) clearestViolation(parts []*spec.Part) int {
-	unnamed := -1
-	unnamedCount := 0
+	fallback := -1
+	unclear := 0
+	fallbackHasName := false
 	for i, p := range parts {
 		if i >= maxComparedKeys { // an explanation is expensive, so later parts get only the cheap test
-			if unnamed < 0 && !mayBlameHints(p) {
+			if fallback < 0 && !mayBlameHints(p) {
 				return i
 			}
 			continue
@@ -43,17 +45,18 @@ func (in *Input) clearestViolation(parts []*spec.Part) int {
 		if blamesHints(a) {
 			continue
 		}
-		if a.Name != anomaly.Impossible {
+		hasName := a.Name != anomaly.Impossible
+		if hasName && !slices.ContainsFunc(a.Ops, func(op anomaly.Op) bool { return op.InFlight }) {
 			return i
 		}
-		if unnamed < 0 {
-			unnamed = i
+		if fallback < 0 || hasName && !fallbackHasName {
+			fallback, fallbackHasName = i, hasName
 		}
-		unnamedCount++
+		unclear++
 		// Facts come from the most expensive kind of explanation, which the other keys would probably need too.
-		if a.Facts != nil || unnamedCount == maxUnnamed {
+		if a.Facts != nil || unclear == maxUnclear {
 			break
 		}
 	}
-	return max(unnamed, 0)
+	return max(fallback, 0)
 }
