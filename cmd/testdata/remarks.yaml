@@ -522,7 +522,7 @@ not-in-final-reads:
       {"pinyon":"history","version":1,"model":"register"}
       {"process":0,"f":"write","in":1,"invoke":0,"return":5,"outcome":"ok"}
       {"process":0,"f":"write","in":2,"invoke":10,"return":15,"outcome":"ok"}
-      {"process":1,"f":"read","out":1,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":1,"f":"read","out":1,"invoke":200,"return":205,"outcome":"ok"}
 
 nothing-changed:
   status: 3
