@@ -243,8 +243,10 @@ func TestSentencesAboutDamage(t *testing.T) {
 			"diverged replicas: b and c, first at applied 2", `"read = 50" does not fit the log at its position: the count is 3.`,
 			`"read = 50" at b differs from "read = 3" at a, although no write came between them.`,
 			"Only results from b and c do not fit a replay of the log.", "The history has 2 wrong results: 1 at b and 1 at c."}},
-		{"a later right answer", "counter", "", "", "a add 1 1; b read 50 1; b read 50 1; a add 2 2; a read 3 2", []string{
-			`is wrong, while the later "read = 3" at a still fits the log.`}},
+		{"a later right answer", "counter", "", "", "a add 1 1; " + strings.Repeat("b read 50 1; ", 4) + "a add 2 2; a read 3 2",
+			[]string{`is wrong, while the later "read = 3" at a still fits the log.`}},
+		{"few wrong results, and no answer for the same state", "counter", "", "",
+			"a add 1 1; b read 50 1; b read 50 1; a add 2 2; a read 3 2", []string{"!diverged", "2 wrong results"}},
 		{"a lost write spoils all later results", "counter", "", "", "a add 1 1; a add 2 2; a add 4 3; b read 5 3; a read 5 3", []string{
 			"lost write", "!diverged", "!wrong results"}},
 		{"wrong results at every node", "kv", "", "", "a put 1 1; a get 7 1; b get 8 1; a put 2 2; a get 2 2; b get 2 2", []string{

@@ -214,6 +214,11 @@ func tellDivergence(e *cores.Explorer, damage *scope.Damage, example scope.Wrong
 	}
 	// Two answers for one state are the plainest evidence.
 	shown := outvoted[max(0, slices.IndexFunc(outvoted, func(w scope.WrongResult) bool { return w.IsSameState }))]
+	// One lost write also spoils a few results, which may happen to be at one node, until a later write mends the state.
+	const minWithoutSameState = 4
+	if !shown.IsSameState && len(damage.Wrong) < minWithoutSameState*len(nodes) {
+		return nil
+	}
 	first := slices.MinFunc(opsOf(damage.Wrong), e.ByReturn)
 	s := newDamageStory(e, taxonomy.DivergedReplica, example.Op, example.Op, shown.Op, shown.Rival)
 	name := taxonomy.DivergedReplica + strings.Repeat("s", algo.OneIf(len(nodes) > 1))
